@@ -2,10 +2,10 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.Collections;

@@ -2,10 +2,10 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.inspect.MoveReporter;
-import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.mover.value.BigKey;
 import java.util.List;
 import java.util.Locale;
 

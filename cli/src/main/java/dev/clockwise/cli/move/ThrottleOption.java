@@ -1,7 +1,7 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.terminal.CliException;
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.List;

@@ -14,6 +14,11 @@ class ArchitectureTest extends ModuleArchitecture {
         super(
                 Audit.class,
                 List.of(
+                        "dev.clockwise.mover.server",
+                        "dev.clockwise.mover.throttle",
+                        "dev.clockwise.mover.key",
+                        "dev.clockwise.mover.value",
+                        "dev.clockwise.mover.tracking",
                         "dev.clockwise.mover.copy",
                         "dev.clockwise.mover.history",
                         "dev.clockwise.mover.audit",

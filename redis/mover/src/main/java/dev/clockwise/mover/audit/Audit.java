@@ -8,7 +8,7 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.EvictionScope;
+import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.identity.IdentityVerifier;

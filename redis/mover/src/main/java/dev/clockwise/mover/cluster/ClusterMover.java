@@ -3,7 +3,7 @@ package dev.clockwise.mover.cluster;
 import static java.util.Objects.requireNonNull;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.io.Backoff;
 import dev.clockwise.wire.reply.RespConversions;

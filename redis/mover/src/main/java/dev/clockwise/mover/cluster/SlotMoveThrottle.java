@@ -1,6 +1,6 @@
 package dev.clockwise.mover.cluster;
 
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;

@@ -1,11 +1,11 @@
 package dev.clockwise.mover.cluster;
 
 import dev.clockwise.mover.cluster.Database.SizedKey;
-import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.preflight.AofReplayCheck;
 import dev.clockwise.mover.preflight.ClientSettings;
 import dev.clockwise.mover.preflight.ModuleChecks;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;

@@ -1,9 +1,19 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
-import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+import static dev.clockwise.mover.server.AsyncLoops.done;
+import static dev.clockwise.mover.server.AsyncLoops.repeatWhile;
+import static dev.clockwise.mover.server.AsyncLoops.sequentially;
 
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.throttle.BatchSizer;
+import dev.clockwise.mover.tracking.DirtyMemberTracker;
+import dev.clockwise.mover.value.BigKey;
+import dev.clockwise.mover.value.ChunkReader;
+import dev.clockwise.mover.value.DirtyMemberReader;
+import dev.clockwise.mover.value.HashWitnesses;
+import dev.clockwise.mover.value.KeySnapshot;
+import dev.clockwise.mover.value.StreamChunkReader;
+import dev.clockwise.mover.value.WholeKeyReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -311,7 +321,7 @@ final class BigKeyCopier {
     /** Starts copying the next chunk, if possible. Chunks are written in the order in which they were read. */
     private @Nullable CompletableFuture<?> startChunk(Entry big, ChunkReader reader, CopyTarget target) {
         if (!reader.hasMore()
-                || hasUnknownChanges(reader.key)
+                || hasUnknownChanges(reader.key())
                 || !source.copyWindow().hasRoom()
                 || !(lastRead.isDone() || reader.canPipeline())) {
             return null;
@@ -321,7 +331,7 @@ final class BigKeyCopier {
         return source.copyWindow().track(read.thenCompose(commands -> {
             commands.forEach(big.witnesses::record);
             long before = source.bytes();
-            CompletableFuture<Void> written = hasUnknownChanges(reader.key)
+            CompletableFuture<Void> written = hasUnknownChanges(reader.key())
                     ? done()
                     : source.write(target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
             long bytes = source.bytes() - before;

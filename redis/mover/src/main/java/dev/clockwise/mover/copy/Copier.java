@@ -1,13 +1,21 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
-import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+import static dev.clockwise.mover.server.AsyncLoops.concurrently;
+import static dev.clockwise.mover.server.AsyncLoops.done;
+import static dev.clockwise.mover.server.AsyncLoops.sequentially;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.key.KeyLocator;
+import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.throttle.BatchSizer;
+import dev.clockwise.mover.throttle.CopyRateLimiter;
+import dev.clockwise.mover.throttle.CopyTime;
+import dev.clockwise.mover.throttle.Throttle;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.PackedStrings;
 import java.time.Duration;
@@ -47,7 +55,7 @@ public final class Copier implements AutoCloseable {
 
     private static final int ROUNDS_PER_DOUBLING = 3;
     private static final int MAX_DOUBLINGS = 7;
-    static final int MAX_BATCH_MICROS = 2_000;
+
     private static final int MAX_PAUSED_ATTEMPTS = 10;
     private static final long RETRY_DELAY_NANOS = 20_000_000;
 
@@ -60,7 +68,7 @@ public final class Copier implements AutoCloseable {
     private final Map<String, CopyTarget> targets = new LinkedHashMap<>();
     private long startNanos;
     private long lastReportNanos;
-    private long nanosPerKey = CopyProgress.estimate(1, 0).toNanos();
+    private long nanosPerKey = CopyTime.estimate(1, 0).toNanos();
     private long recheckedStreams;
 
     /** The number of rounds without progress in the last catch-up. */
@@ -172,7 +180,10 @@ public final class Copier implements AutoCloseable {
                     + " keys remain: move fewer keys at a time, or move when clients write less");
         }
         overrideBatchSize(
-                doublings == 0 ? 0 : Math.min(MAX_BATCH_MICROS, BatchSizer.initialBatchMicros(throttle) << doublings));
+                doublings == 0
+                        ? 0
+                        : Math.min(
+                                BatchSizer.URGENT_BATCH_MICROS, BatchSizer.initialBatchMicros(throttle) << doublings));
         long keys = dirtyCount();
         long hashesBefore = expiringHashesRead();
         long start = clientFactory.nanoTime();
@@ -244,7 +255,7 @@ public final class Copier implements AutoCloseable {
     /** Copies only the given big keys. Retries briefly, because routers need time to pause their writes. */
     public CompletableFuture<Void> copyBig(List<BigKey> paused) {
         return runStep(() -> sources.runByDatabase(source -> {
-            source.setMinBatchMicros(MAX_BATCH_MICROS);
+            source.setMinBatchMicros(BatchSizer.URGENT_BATCH_MICROS);
             Set<Key> keys = paused.stream()
                     .filter(big -> big.database() == source.database())
                     .map(BigKey::key)
@@ -285,7 +296,7 @@ public final class Copier implements AutoCloseable {
      */
     public CompletableFuture<Boolean> finish() {
         return runStep(() -> {
-            overrideBatchSize(MAX_BATCH_MICROS);
+            overrideBatchSize(BatchSizer.URGENT_BATCH_MICROS);
             sources.all().forEach(CopySource::resetSample);
             return sources.runConcurrently(
                             source -> CompletableFuture.allOf(source.syncDirtyKeys(), source.markExpiredDirty(true))

@@ -20,12 +20,4 @@ public record CopyProgress(
         long waiting,
         Duration minRemaining,
         Duration maxRemaining,
-        long evicted) {
-    private static final long NANOS_PER_KEY = 15_000;
-    private static final long NANOS_PER_BYTE = 8;
-
-    /** Estimates the time for an unthrottled copy of small keys on a fast network. */
-    public static Duration estimate(long keys, long bytes) {
-        return Duration.ofNanos(keys * NANOS_PER_KEY + bytes * NANOS_PER_BYTE);
-    }
-}
+        long evicted) {}

@@ -1,11 +1,26 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
-import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+import static dev.clockwise.mover.server.AsyncLoops.concurrently;
+import static dev.clockwise.mover.server.AsyncLoops.done;
+import static dev.clockwise.mover.server.AsyncLoops.sequentially;
 
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.key.KeyLocator;
+import dev.clockwise.mover.key.KeyScanner;
+import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.server.ClockSkew;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.throttle.BatchSizer;
+import dev.clockwise.mover.throttle.CopyRateLimiter;
+import dev.clockwise.mover.throttle.Throttle;
+import dev.clockwise.mover.tracking.DirtyKeyTracker;
+import dev.clockwise.mover.tracking.DirtyMemberTracker;
+import dev.clockwise.mover.tracking.ExpiryTracker;
+import dev.clockwise.mover.tracking.KeyLedger;
+import dev.clockwise.mover.value.BatchReader;
+import dev.clockwise.mover.value.KeySnapshot;
 import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.batch.CopyWindow;
 import dev.clockwise.router.fleet.MovingKeys;

@@ -1,9 +1,9 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
-import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
-import static dev.clockwise.mover.copy.AsyncLoops.sequentially;
+import static dev.clockwise.mover.server.AsyncLoops.concurrently;
+import static dev.clockwise.mover.server.AsyncLoops.done;
+import static dev.clockwise.mover.server.AsyncLoops.repeatWhile;
+import static dev.clockwise.mover.server.AsyncLoops.sequentially;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.MovingKeys;

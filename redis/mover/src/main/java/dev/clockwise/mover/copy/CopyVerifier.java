@@ -1,10 +1,16 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
-import static dev.clockwise.mover.copy.AsyncLoops.done;
-import static dev.clockwise.mover.copy.AsyncLoops.repeatWhile;
+import static dev.clockwise.mover.server.AsyncLoops.concurrently;
+import static dev.clockwise.mover.server.AsyncLoops.done;
+import static dev.clockwise.mover.server.AsyncLoops.repeatWhile;
 
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.server.ClockSkew;
+import dev.clockwise.mover.throttle.BatchSizer;
+import dev.clockwise.mover.value.BigKey;
+import dev.clockwise.mover.value.ChunkReader;
+import dev.clockwise.mover.value.KeySnapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,11 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
+import static dev.clockwise.mover.server.AsyncLoops.concurrently;
 
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.key.KeyScanner;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.throttle.BatchSizer;
 import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayList;
@@ -13,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Verifies the names of all copied keys, by scanning the targets and comparing them with each source's
- * {@link KeyLedger}. That avoids a second scan of the sources. A {@link CopyVerifier} then examines the differences,
+ * {@code KeyLedger}. That avoids a second scan of the sources. A {@link CopyVerifier} then examines the differences,
  * and a sample of the other keys.
  */
 final class KeyspaceVerifier {

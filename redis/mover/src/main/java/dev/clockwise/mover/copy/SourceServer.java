@@ -1,8 +1,14 @@
 package dev.clockwise.mover.copy;
 
-import static dev.clockwise.mover.copy.AsyncLoops.concurrently;
+import static dev.clockwise.mover.server.AsyncLoops.concurrently;
 
 import dev.clockwise.Node;
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.server.ClockSkew;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.server.EvictionScope;
+import dev.clockwise.mover.server.UnservedKeys;
+import dev.clockwise.mover.tracking.InvalidationFeed;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.clockwise.mover.copy;
 
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.value.KeySnapshot;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

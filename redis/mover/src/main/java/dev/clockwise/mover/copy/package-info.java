@@ -3,9 +3,8 @@
  * in one event loop.
  *
  * <p>Each {@code CopySource} tracks writes with a {@code DirtyKeyTracker}, reads a {@code KeySnapshot} of each key, and
- * writes it to a {@code CopyTarget}. {@code BigKeyCopier} copies big keys last, in chunks. {@code CopyVerifier} checks
- * the result, and {@code KeyDeleter} removes leftovers. {@code BatchSizer} and {@code CopyRateLimiter} enforce the
- * {@code Throttle}.
+ * writes it to a {@code CopyTarget}. {@code BigKeyCopier} copies big keys last, in chunks. {@code KeyspaceVerifier}
+ * and {@code CopyVerifier} check the result.
  */
 @NullMarked
 package dev.clockwise.mover.copy;

@@ -7,7 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
-import dev.clockwise.mover.copy.TargetCluster;
+import dev.clockwise.mover.server.TargetCluster;
 import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.Sha1;

@@ -2,8 +2,7 @@ package dev.clockwise.mover.history;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.CutoverRecord;
-import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import java.util.Collections;

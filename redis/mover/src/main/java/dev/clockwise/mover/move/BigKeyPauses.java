@@ -1,8 +1,8 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.Copier;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Participants;
-import dev.clockwise.mover.copy.UnservedKeys;
+import dev.clockwise.mover.server.Participants;
+import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
 

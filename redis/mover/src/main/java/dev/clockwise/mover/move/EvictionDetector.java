@@ -2,7 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.EvictionScope;
+import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.clockwise.mover.move;
 
-import dev.clockwise.mover.copy.BigKey;
 import dev.clockwise.mover.copy.CopyProgress;
+import dev.clockwise.mover.value.BigKey;
 
 /**
  * Receives the progress of a move. It is called on the mover's thread, so a slow listener lengthens the pause of

@@ -1,6 +1,6 @@
 package dev.clockwise.mover.move;
 
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.node.NodeOptions;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.Backoff;

@@ -3,7 +3,7 @@ package dev.clockwise.mover.move;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.CopyProgress;
-import dev.clockwise.mover.copy.ThrottledPacer;
+import dev.clockwise.mover.throttle.ThrottledPacer;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.Verdict;

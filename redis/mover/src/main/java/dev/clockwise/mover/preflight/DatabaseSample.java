@@ -2,8 +2,8 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.BlockingNodeClient;
-import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.server.Participants;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.Participants;
+import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.Purpose;

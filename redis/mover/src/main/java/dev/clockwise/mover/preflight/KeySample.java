@@ -1,7 +1,7 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
-import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.value.BigKey;
 import java.util.List;
 import java.util.function.ToLongFunction;
 

@@ -7,12 +7,12 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.CopyProgress;
-import dev.clockwise.mover.copy.Participants;
-import dev.clockwise.mover.copy.TargetCluster;
-import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.history.MoveHistory;
+import dev.clockwise.mover.server.Participants;
+import dev.clockwise.mover.server.TargetCluster;
+import dev.clockwise.mover.throttle.CopyTime;
+import dev.clockwise.mover.throttle.Throttle;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
@@ -290,7 +290,7 @@ public record Preflight(
     /** Returns the estimated copy time on a fast network with idle servers. */
     public Duration copyTime(Throttle throttle) {
         Duration unthrottled =
-                bigKeys.stream().map(BigKey::copyTime).reduce(CopyProgress.estimate(keys, bytes), Duration::plus);
+                bigKeys.stream().map(BigKey::copyTime).reduce(CopyTime.estimate(keys, bytes), Duration::plus);
         return Collections.max(
                 List.of(unthrottled, atRate(keys, throttle.keysPerSecond()), atRate(bytes, throttle.bytesPerSecond())));
     }

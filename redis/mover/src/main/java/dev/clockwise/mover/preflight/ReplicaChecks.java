@@ -7,7 +7,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.ConnectedRouters;
-import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.topology.document.Revision;

@@ -4,7 +4,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
 import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 
 import dev.clockwise.inspect.ConnectedRouters;
-import dev.clockwise.mover.copy.BigKey;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;

@@ -6,8 +6,8 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ConnectedRouters;
-import dev.clockwise.mover.copy.BigKey;
-import dev.clockwise.mover.copy.UnservedKeys;
+import dev.clockwise.mover.server.UnservedKeys;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;

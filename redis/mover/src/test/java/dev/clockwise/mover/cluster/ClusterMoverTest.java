@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.testing.TestFleet;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package dev.clockwise.mover.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.throttle.Throttle;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;

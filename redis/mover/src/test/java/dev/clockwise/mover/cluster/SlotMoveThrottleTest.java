@@ -2,7 +2,7 @@ package dev.clockwise.mover.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.mover.copy.Throttle;
+import dev.clockwise.mover.throttle.Throttle;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;

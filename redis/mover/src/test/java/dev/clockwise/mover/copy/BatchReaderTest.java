@@ -3,6 +3,11 @@ package dev.clockwise.mover.copy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.value.BatchReader;
+import dev.clockwise.mover.value.KeySnapshot;
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.throttle.CopyTime;
+import dev.clockwise.mover.value.BigKey;
+import dev.clockwise.mover.value.ChunkReader;
 import dev.clockwise.wire.reply.RespConversions;
 import java.io.IOException;
 import java.time.Duration;
@@ -190,7 +195,7 @@ class BigKeyCopierTest extends TwoServers {
         assertThat(reader.hasMore()).isFalse();
         assertEqualServers();
         assertThat(bigKey.copyTime())
-                .isGreaterThan(CopyProgress.estimate(1, bigKey.bytes()).multipliedBy(4));
+                .isGreaterThan(CopyTime.estimate(1, bigKey.bytes()).multipliedBy(4));
     }
 
     @Test

@@ -7,6 +7,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.key.Key;
+import dev.clockwise.mover.key.KeyDeleter;
+import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.server.ClockSkew;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.throttle.BatchSizer;
+import dev.clockwise.mover.throttle.Throttle;
+import dev.clockwise.mover.value.BigKey;
+import dev.clockwise.mover.value.KeySnapshot;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

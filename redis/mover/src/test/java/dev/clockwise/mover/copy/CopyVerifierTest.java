@@ -2,6 +2,7 @@ package dev.clockwise.mover.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.mover.throttle.Throttle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

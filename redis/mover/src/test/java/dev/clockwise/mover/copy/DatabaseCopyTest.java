@@ -2,6 +2,7 @@ package dev.clockwise.mover.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.mover.value.BigKey;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

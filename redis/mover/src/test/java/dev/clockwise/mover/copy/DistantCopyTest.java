@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.key.KeyDeleter;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;

@@ -3,6 +3,7 @@ package dev.clockwise.mover.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.testkit.OtherServers;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.clockwise.mover.throttle.Throttle;
+import dev.clockwise.mover.tracking.WriteMonitor;
+import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.reply.ClientEntry;
 import java.io.IOException;

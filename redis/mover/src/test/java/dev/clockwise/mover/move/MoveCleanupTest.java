@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.copy.Throttle;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;

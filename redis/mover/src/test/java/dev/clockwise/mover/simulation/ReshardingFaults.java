@@ -1,8 +1,8 @@
 package dev.clockwise.mover.simulation;
 
 import dev.clockwise.Topology;
-import dev.clockwise.mover.copy.Participants;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,0 +1,125 @@
+package dev.clockwise.mover.key;
+
+import static dev.clockwise.wire.reply.RespConversions.numberOf;
+
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.server.AsyncLoops;
+import dev.clockwise.mover.server.CopyConnection;
+import dev.clockwise.mover.throttle.BatchSizer;
+import dev.clockwise.mover.throttle.CopyRateLimiter;
+import dev.clockwise.mover.throttle.Throttle;
+import dev.clockwise.router.batch.BatchScheduler;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.wire.reply.RespConversions;
+import dev.clockwise.wire.resp.PackedStrings;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Deletes keys on one server in throttled batches. Reserved keys are never deleted. */
+public final class KeyDeleter {
+    private static final int MICROS_PER_KEY = 2;
+    private static final byte[] UNLINK = RespConversions.toArgument("UNLINK");
+
+    private final CopyConnection server;
+    private final BatchScheduler scheduler;
+    private final BatchSizer batchSizer;
+    private final CopyRateLimiter rateLimiter;
+    private final UnaryOperator<PackedStrings> selector;
+    private final LongConsumer progress;
+    private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
+    private long removed;
+
+    private KeyDeleter(
+            NodeClientFactory clientFactory,
+            AsyncNodeClient client,
+            UnaryOperator<PackedStrings> selector,
+            Throttle throttle,
+            LongConsumer progress) {
+        this.server = new CopyConnection(client, new AbortSignal());
+        this.scheduler = BatchSizer.newScheduler(clientFactory, throttle);
+        this.batchSizer = new BatchSizer(server, throttle);
+        this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
+        this.selector = selector;
+        this.progress = progress;
+    }
+
+    /**
+     * Scans the server, deletes the matching keys, and returns their number.
+     *
+     * @param selector returns the keys of a page that are to be deleted
+     * @param progress called with 0 before each batch and with the number of deleted keys after it; may throw to abort
+     */
+    public static CompletableFuture<Long> remove(
+            NodeClientFactory clientFactory,
+            AsyncNodeClient client,
+            UnaryOperator<PackedStrings> selector,
+            Throttle throttle,
+            LongConsumer progress) {
+        KeyDeleter deleter = new KeyDeleter(clientFactory, client, selector, throttle, progress);
+        KeyScanner scan = new KeyScanner(deleter.server, deleter.scheduler, throttle);
+        return clientFactory.runOnEventLoop(() -> deleter.run(() ->
+                deleter.hasFullBatch() || !scan.hasMore() ? deleter.startBatch() : scan.startPage(deleter::offer)));
+    }
+
+    /** Deletes the matching keys among the given ones, without a scan. */
+    public static CompletableFuture<Long> remove(
+            NodeClientFactory clientFactory,
+            AsyncNodeClient client,
+            Iterable<PackedStrings> keys,
+            UnaryOperator<PackedStrings> selector,
+            Throttle throttle,
+            LongConsumer progress) {
+        KeyDeleter deleter = new KeyDeleter(clientFactory, client, selector, throttle, progress);
+        Iterator<PackedStrings> remaining = keys.iterator();
+        return clientFactory.runOnEventLoop(() -> deleter.run(() -> {
+            while (remaining.hasNext() && !deleter.hasFullBatch()) {
+                deleter.offer(remaining.next());
+            }
+            return deleter.startBatch();
+        }));
+    }
+
+    private CompletableFuture<Long> run(BatchScheduler.Batches batches) {
+        return scheduler.run(batches).thenApply(ignored -> removed);
+    }
+
+    private void offer(PackedStrings keys) {
+        PackedStrings selected = ReservedKeys.excludeFrom(selector.apply(keys));
+        for (int i = 0; i < selected.size(); i++) {
+            queue.add(selected.copyOf(i));
+        }
+    }
+
+    private int batchKeys() {
+        return rateLimiter.limitBatch(1 + batchSizer.sizeMicros() / MICROS_PER_KEY);
+    }
+
+    private boolean hasFullBatch() {
+        return queue.size() >= batchKeys();
+    }
+
+    private @Nullable CompletableFuture<?> startBatch() {
+        if (queue.isEmpty()) {
+            return null;
+        }
+        progress.accept(0);
+        byte[][] command = new byte[1 + Math.min(queue.size(), batchKeys())][];
+        command[0] = UNLINK;
+        for (int i = 1; i < command.length; i++) {
+            command[i] = queue.remove();
+        }
+        scheduler.pauseUntil(rateLimiter.acquire(command.length - 1, 0));
+        return scheduler.track(batchSizer.runBatch(micros -> AsyncLoops.concurrently(
+                server.splitForCluster(command),
+                unlink -> server.execute(unlink).thenAccept(count -> {
+                    removed += numberOf(count);
+                    progress.accept(numberOf(count));
+                }))));
+    }
+}

@@ -1,0 +1,19 @@
+package dev.clockwise.mover.server;
+
+import dev.clockwise.wire.reply.InfoReply;
+
+/** The keys that a server may evict when it is full. Each scope includes the previous ones. */
+public enum EvictionScope {
+    NONE,
+    EXPIRING_KEYS,
+    ALL_KEYS;
+
+    /** Returns a server's scope from the memory section of its {@code INFO} reply. */
+    public static EvictionScope of(InfoReply info) {
+        String policy = info.text("maxmemory_policy");
+        if (info.number("maxmemory") == 0 || policy.equals("noeviction")) {
+            return NONE;
+        }
+        return policy.startsWith("allkeys-") ? ALL_KEYS : EXPIRING_KEYS;
+    }
+}
