@@ -29,12 +29,10 @@ class CommandsMarkdownTest {
               Hash tags work only if the placement has `tag: "{}"`, and adding that
               option later moves keys. A topology with a single node accepts any keys.
             * **`MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH`** are split by node, and are atomic only per node. `MGET`
-              preserves the key order, and returns one error if any of its nodes fails, except with `mget: partial`.
+              returns one error if any of its nodes fails, except with `mget: partial`.
             * **Transactions** run on the node of their first key or watched key.
-            * **Blocking commands** use a dedicated node connection until they finish.
             * **Channels** are placed like keys. If a node fails, its subscribers are disconnected because they may have missed
               messages. A client may receive its own message before or after the reply to `PUBLISH`.
-            * **Scripts and functions** are loaded on every node, and run on the node of their declared keys.
             * **Commands that go to every node** fail while a node is down. A write is still executed on the reachable nodes,
               and the error says so. `INFO` instead skips unreachable nodes and counts them in `clockwise_nodes_down`.
               `SCRIPT LOAD` and `SCRIPT EXISTS` skip them too.
@@ -74,8 +72,6 @@ class CommandsMarkdownTest {
 
             ## Unsupported commands
 
-            The router rejects these commands without contacting a node.
-
             | Commands | Reason |
             | --- | --- |
             """;
@@ -96,9 +92,11 @@ class CommandsMarkdownTest {
                 continue;
             }
             if (spec.routingMode() == RoutingMode.REFUSED) {
-                namesByRefusal
-                        .computeIfAbsent(spec.note(), reason -> new ArrayList<>())
-                        .add(name(spec));
+                List<String> names = namesByRefusal.computeIfAbsent(spec.note(), reason -> new ArrayList<>());
+                String name = refusedName(table, spec);
+                if (!names.contains(name)) {
+                    names.add(name);
+                }
             } else {
                 String aggregation = spec.aggregation() == ReplyAggregation.NONE
                         ? ""
@@ -115,6 +113,16 @@ class CommandsMarkdownTest {
         page.append(REFUSED);
         namesByRefusal.forEach((reason, names) -> row(page, String.join(", ", names), reason));
         return page.toString();
+    }
+
+    /** Returns only the parent command's name if all its subcommands are rejected for the same reason. */
+    private static String refusedName(CommandTable table, CommandSpec spec) {
+        String parent = spec.name().replaceFirst("\\|.*", "");
+        boolean allRefused = table.specs().stream()
+                .filter(other -> other.name().startsWith(parent + "|"))
+                .allMatch(other -> other.routingMode() == RoutingMode.REFUSED
+                        && other.note().equals(spec.note()));
+        return allRefused ? "`" + parent.toUpperCase(Locale.ROOT) + "`" : name(spec);
     }
 
     private static void row(StringBuilder page, String... cells) {

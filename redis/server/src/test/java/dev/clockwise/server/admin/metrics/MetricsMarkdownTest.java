@@ -56,11 +56,12 @@ class MetricsMarkdownTest {
             * `clockwise_node_sync_state`, `clockwise_node_hints` and `clockwise_node_refilled_keys` exist only with replication.
             * With TLS, the gauge `clockwise_certificate_expiry_timestamp_seconds` (labels `cluster` and `file`) has the Unix time at
               which each configured certificate expires. For a CA file, it has the latest expiry of its certificates.
-            * For a Redis Cluster, the move metrics show only `clockwise move`. A scrape reads them from the nodes.
+            * With shard prefixes, the gauge `clockwise_unsharded_available` (labels `access` and `cluster`) is 1 if the
+              router can serve the unsharded keys.
+            * For a Redis Cluster, the move metrics show only `clockwise move`.
             * `clockwise_move_waits_total` excludes commands pipelined behind a held command.
             * A command that goes to several nodes is counted once per node.
-            * Latency buckets double from 16 µs to 8.4 s, and exclude blocking commands. Replies read together share a timestamp.
-              A transaction is one latency sample per node.
+            * Latency buckets double from 16 µs to 8.4 s. A transaction is one latency sample per node.
             """;
 
     @RegisterExtension
