@@ -19,7 +19,7 @@ final class ThrottleOption {
             names = "--throttle",
             paramLabel = "LIMITS",
             description = "Comma-separated limits: a key rate (5000keys/s), a byte rate (20MB/s), or the"
-                    + " latency that one copy batch may add to client requests (default 0.25ms).")
+                    + " time for which one batch may block a server (default 0.25ms).")
     private List<String> limits = List.of();
 
     Throttle throttle() {

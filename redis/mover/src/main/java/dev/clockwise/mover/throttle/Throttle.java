@@ -6,7 +6,7 @@ import java.time.Duration;
  * Limits the load that a move puts on the servers. The rates apply to the initial copy and to deletes, but not to
  * recopying modified keys, because the move must keep up with client writes.
  *
- * @param delay the approximate latency that one batch may add for a client
+ * @param delay the approximate time for which one batch may block a server
  * @param keysPerSecond the key rate, or 0 for no limit
  * @param bytesPerSecond the byte rate, or 0 for no limit
  */
