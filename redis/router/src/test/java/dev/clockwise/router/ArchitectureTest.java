@@ -10,8 +10,6 @@ import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.LoopClock;
-import dev.clockwise.router.node.Environment;
-import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.command.CommandKind;
@@ -94,15 +92,6 @@ class ArchitectureTest extends ModuleArchitecture {
                         "javax.net.ssl",
                         "org.jspecify.annotations",
                         "org.slf4j"));
-    }
-
-    /** Two classes of the connection layer are in {@code node}, because a released signature names them. */
-    @Override
-    protected String layerOf(JavaClass type) {
-        return JavaClass.Predicates.belongToAnyOf(Environment.class, Handshake.class)
-                        .test(type)
-                ? "dev.clockwise.router.connection"
-                : type.getPackageName();
     }
 
     @Test

@@ -5,7 +5,6 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -64,23 +63,16 @@ public abstract class ModuleArchitecture {
                 .containsExactlyInAnyOrderElementsOf(packages);
     }
 
-    /** Returns the package whose position in the dependency order applies to a class. */
-    protected String layerOf(JavaClass type) {
-        return type.getPackageName();
-    }
-
     @Test
     void packagesDependOnlyOnEarlierPackages() {
         for (int i = 0; i < packages.size() - 1; i++) {
             String layer = packages.get(i);
             List<String> later = packages.subList(i + 1, packages.size());
             noClasses()
-                    .that(DescribedPredicate.describe(
-                            "belong to " + layer,
-                            (JavaClass type) -> layerOf(type).equals(layer)))
+                    .that()
+                    .resideInAPackage(layer)
                     .should()
-                    .dependOnClassesThat(
-                            DescribedPredicate.describe("belong to " + later, type -> later.contains(layerOf(type))))
+                    .dependOnClassesThat(resideInAnyPackage(later.toArray(String[]::new)))
                     .check(classes);
         }
     }

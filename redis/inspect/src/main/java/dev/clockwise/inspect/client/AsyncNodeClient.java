@@ -1,11 +1,12 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.connection.CallClient;
 import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.PipelineCall;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class AsyncNodeClient implements NodeClient {
     @Override
     public CompletableFuture<Value> send(byte[]... arguments) {
         byte[] command = arguments[0];
-        return factory.runOnEventLoop(() -> NodeClient.over(connection()::send, failure -> abort(command, failure))
+        return factory.runOnEventLoop(() -> CallClient.over(connection()::send, failure -> abort(command, failure))
                 .send(arguments));
     }
 

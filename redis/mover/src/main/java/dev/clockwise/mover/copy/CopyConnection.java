@@ -9,7 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.Arrays;

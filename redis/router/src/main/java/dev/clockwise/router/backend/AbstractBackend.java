@@ -7,7 +7,6 @@ import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.connection.RouterError;
@@ -263,9 +262,8 @@ public abstract class AbstractBackend implements Backend {
     @Override
     public final Function<ScanCursor, CompletableFuture<List<Value>>> scanner(ClientContext client, Node node) {
         NodeConnection connection = client.session().connection(node);
-        return cursor -> NodeClient.over(connection)
-                .execute(cursor.nextCommand(SCAN_PAGE_SIZE))
-                .thenApply(cursor::advance);
+        return cursor ->
+                connection.client().execute(cursor.nextCommand(SCAN_PAGE_SIZE)).thenApply(cursor::advance);
     }
 
     /** Sends a call to a node, or to one of its replicas if the read policy selects one. */

@@ -7,12 +7,12 @@ import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.ConnectionId;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.PushListener;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -92,7 +92,7 @@ public final class DedicatedConnection {
         if (!CONTROL_COMMANDS.matcher(command).matches()) {
             throw new IllegalArgumentException(command + " must be sent through the backend");
         }
-        return NodeClient.over(connection).execute(command, List.of(RespConversions.command(arguments)));
+        return connection.client().execute(command, List.of(RespConversions.command(arguments)));
     }
 
     /** Sends a client's WATCH. The client receives the result, unless an interceptor returns true. */
@@ -167,7 +167,7 @@ public final class DedicatedConnection {
     private void unblockThrough(NodeConnection control) {
         ConnectionId id = connection.id();
         if (id != null) {
-            pendingUnblock = NodeClient.over(control)
+            pendingUnblock = control.client()
                     .execute("CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR")
                     .whenComplete((done, error) -> {
                         if (error != null

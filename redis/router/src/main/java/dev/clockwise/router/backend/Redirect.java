@@ -2,6 +2,7 @@ package dev.clockwise.router.backend;
 
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.io.ServerText;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -106,7 +107,7 @@ public record Redirect(Kind kind, String error) {
     public String clientError() {
         return kind == Kind.DOWN
                 ? error
-                : "TRYAGAIN the cluster is moving this slot (" + Failure.sanitize(error)
+                : "TRYAGAIN the cluster is moving this slot (" + ServerText.sanitize(error)
                         + "): the command was not executed; retry, and run clockwise check if the error persists";
     }
 }

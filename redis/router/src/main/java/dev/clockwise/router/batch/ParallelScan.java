@@ -1,6 +1,6 @@
 package dev.clockwise.router.batch;
 
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package dev.clockwise.router.catalog;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
@@ -9,6 +8,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.io.Backoff;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.topology.text.Formatting;
@@ -170,7 +170,7 @@ public final class CommandDiscovery implements TableWatcher {
             } else if (value instanceof Value.Error error && error.text().startsWith("ERR unknown command")) {
                 warnDiscoveryFailed(node, "COMMAND is disabled by the provider or by rename-command");
             } else if (value instanceof Value.Error error) {
-                LOG.info("node {} did not list its commands: {}", node.quotedId(), Failure.sanitize(error.text()));
+                LOG.info("node {} did not list its commands: {}", node.quotedId(), ServerText.sanitize(error.text()));
             } else {
                 warnDiscoveryFailed(node, "the reply is not an array");
             }
@@ -185,7 +185,7 @@ public final class CommandDiscovery implements TableWatcher {
         LOG.warn(
                 "cannot discover the commands of node {}; assuming the Redis 7 commands: {}",
                 node.quotedId(),
-                Failure.sanitize(reason));
+                ServerText.sanitize(reason));
     }
 
     private synchronized void addCommands(Node node, Value reply) {

@@ -1,8 +1,6 @@
 package dev.clockwise.router.catalog;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fence.Sha1;
@@ -11,8 +9,10 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
@@ -167,7 +167,7 @@ public final class ScriptRegistry implements TableWatcher {
                 && !upToDateNodeIds.contains(connection.node().id())) {
             Value.Text script = scriptOf(spec, frame);
             if (script != null) {
-                CompletableFuture<?> unused = NodeClient.over(connection).execute("SCRIPT", "LOAD", script.bytes());
+                CompletableFuture<?> unused = connection.client().execute("SCRIPT", "LOAD", script.bytes());
             }
         }
     }
@@ -308,7 +308,7 @@ public final class ScriptRegistry implements TableWatcher {
                     LOG.warn(
                             "function library '{}' differs between nodes {}, so node {} {}: send"
                                     + " FUNCTION LOAD REPLACE with the correct code through the router",
-                            Failure.sanitize(name),
+                            ServerText.sanitize(name),
                             variants.values().stream().map(Node::quotedId).collect(Collectors.joining(" and ")),
                             target.quotedId(),
                             targetCode == null ? "does not receive the library" : "keeps its own version");
@@ -327,7 +327,7 @@ public final class ScriptRegistry implements TableWatcher {
      */
     private CompletableFuture<Map<String, Value.Text>> fetchLibraries(Node from) {
         NodeConnection connection = loop.openExclusive(from, RedisProtocol.CONTROL);
-        CompletableFuture<Value> list = NodeClient.over(connection).execute("FUNCTION", "LIST", "WITHCODE");
+        CompletableFuture<Value> list = connection.client().execute("FUNCTION", "LIST", "WITHCODE");
         connection.close();
         return list.thenApply(ScriptRegistry::parseLibraries).exceptionally(error -> {
             NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(error);
@@ -335,7 +335,10 @@ public final class ScriptRegistry implements TableWatcher {
                 throw failed;
             }
             if (!failed.error().startsWith("ERR unknown")) { // Redis 6.2 has no functions
-                LOG.info("cannot list the functions of node {}: {}", from.quotedId(), Failure.sanitize(failed.error()));
+                LOG.info(
+                        "cannot list the functions of node {}: {}",
+                        from.quotedId(),
+                        ServerText.sanitize(failed.error()));
             }
             return Map.of();
         });
@@ -362,7 +365,8 @@ public final class ScriptRegistry implements TableWatcher {
     private static CompletableFuture<Void> load(NodeConnection connection, String command, List<Value.Text> bodies) {
         List<CompletableFuture<?>> replies = new ArrayList<>();
         for (Value.Text body : bodies) {
-            replies.add(NodeClient.over(connection)
+            replies.add(connection
+                    .client()
                     .execute(command, "LOAD", body.bytes())
                     .exceptionally(error -> {
                         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(error);
@@ -375,7 +379,7 @@ public final class ScriptRegistry implements TableWatcher {
                                     "node {} rejected {} LOAD: {}",
                                     connection.node().quotedId(),
                                     command,
-                                    Failure.sanitize(failed.error()));
+                                    ServerText.sanitize(failed.error()));
                         }
                         return body;
                     }));

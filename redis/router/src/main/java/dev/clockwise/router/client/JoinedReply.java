@@ -2,9 +2,9 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletionStage;

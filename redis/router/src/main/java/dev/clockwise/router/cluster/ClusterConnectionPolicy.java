@@ -1,13 +1,13 @@
 package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.ConnectionPolicy;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
 
@@ -65,7 +65,7 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
         } else if (error.startsWith("NOPERM ") || error.startsWith("ERR ")) {
             handshake.accept(); // the command is forbidden or disabled, so retrying would not help
         } else {
-            handshake.reject(DisconnectReason.Kind.REFUSED, Failure.sanitize(error));
+            handshake.reject(DisconnectReason.Kind.REFUSED, ServerText.sanitize(error));
         }
     }
 }

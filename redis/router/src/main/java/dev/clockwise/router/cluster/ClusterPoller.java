@@ -2,14 +2,14 @@ package dev.clockwise.router.cluster;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.sentinel.Sentinels;
 import io.netty.channel.EventLoop;
@@ -43,11 +43,13 @@ final class ClusterPoller {
         }
         CompletableFuture<EndpointType> type = knownType != null
                 ? CompletableFuture.completedFuture(knownType)
-                : NodeClient.over(connection)
+                : connection
+                        .client()
                         .execute("CLUSTER", "SLOTS")
                         .thenApply(slots -> EndpointType.of(slots, NodeAddress.of(node)))
                         .exceptionally(forbidden -> EndpointType.fallback(NodeAddress.of(node)));
-        return NodeClient.over(connection)
+        return connection
+                .client()
                 .execute("CLUSTER", "NODES")
                 .thenCombine(type, (reply, endpointType) -> address.parseView(server, reply.toString(), endpointType));
     }
@@ -86,6 +88,6 @@ final class ClusterPoller {
         }
         return error.startsWith("NOAUTH")
                 ? server + " requires a password: write cluster://:PASSWORD@HOST:PORT, or add ?password-file=FILE"
-                : server + " rejected CLUSTER NODES (" + Failure.sanitize(error) + ")";
+                : server + " rejected CLUSTER NODES (" + ServerText.sanitize(error) + ")";
     }
 }

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.SlotTableRule;
-import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.NodeAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ public record ClusterView(
             Matcher line = LINE.matcher(text);
             if (!line.matches()) {
                 throw new IllegalArgumentException(
-                        "cannot parse a line of the CLUSTER NODES reply: " + Failure.sanitize(text));
+                        "cannot parse a line of the CLUSTER NODES reply: " + ServerText.sanitize(text));
             }
             members.add(parseMember(line, queried, endpointType, openSlots));
         }

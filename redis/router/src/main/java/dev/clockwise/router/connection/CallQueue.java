@@ -2,6 +2,7 @@ package dev.clockwise.router.connection;
 
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeMeter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

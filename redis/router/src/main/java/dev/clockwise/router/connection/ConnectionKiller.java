@@ -1,6 +1,9 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
+import dev.clockwise.router.node.NodeClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,13 +76,14 @@ final class ConnectionKiller {
                             ? null
                             : DisconnectReason.of("old connection " + id.id()
                                     + " may still deliver a delayed write, and CLIENT KILL failed with "
-                                    + Failure.sanitize(killError) + "; allow +client|kill"));
+                                    + ServerText.sanitize(killError) + "; allow +client|kill"));
         });
     }
 
     /** Sends a command and returns its error, or an empty string on success. */
     private static CompletableFuture<String> sendAndGetError(NodeConnection connection, String... arguments) {
-        return NodeClient.over(connection)
+        return connection
+                .client()
                 .execute(List.of(arguments))
                 .thenApply(reply -> "")
                 .exceptionally(failure -> {

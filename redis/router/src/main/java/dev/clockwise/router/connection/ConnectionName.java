@@ -1,5 +1,6 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.wire.reply.ClientName;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;

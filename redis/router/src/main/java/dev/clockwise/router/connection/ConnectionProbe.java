@@ -2,6 +2,9 @@ package dev.clockwise.router.connection;
 
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +36,8 @@ public final class ConnectionProbe {
     public record Rejection(String text, boolean atClientLimit) {
         private static Rejection of(String error) {
             return new Rejection(
-                    "new connections fail: " + Failure.sanitize(error), error.startsWith("ERR max number of clients"));
+                    "new connections fail: " + ServerText.sanitize(error),
+                    error.startsWith("ERR max number of clients"));
         }
     }
 
@@ -65,7 +69,8 @@ public final class ConnectionProbe {
 
     private void run() {
         NodeConnection connection = connector.get();
-        CompletableFuture<?> unused = NodeClient.over(connection)
+        CompletableFuture<?> unused = connection
+                .client()
                 .execute("CLIENT", "SETNAME", clientName)
                 .whenComplete((reply, failure) -> {
                     running = false;

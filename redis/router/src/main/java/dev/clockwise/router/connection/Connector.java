@@ -2,6 +2,8 @@ package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import io.netty.buffer.ByteBuf;
@@ -56,13 +58,13 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     /** The IP address to dial instead of the one that the host name's other connections use, or null. */
     private @Nullable String fixedIp;
 
-    private @Nullable Handshake lastHandshake;
+    private @Nullable ChannelHandshake lastHandshake;
     private State state = State.IDLE;
     private @Nullable NodeLink latestLink;
 
     private @Nullable PushListener pushListener;
     private @Nullable NodeLink link;
-    private @Nullable Handshake handshake;
+    private @Nullable ChannelHandshake handshake;
     private @Nullable Future<?> reconnect;
     private int failures;
     private int database;
@@ -130,13 +132,13 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
 
     /** Returns the handshake of the current channel; null if there is no channel. */
     @Nullable
-    Handshake handshake() {
+    ChannelHandshake handshake() {
         return handshake;
     }
 
     /** Returns the most recent handshake, even if its channel is closed; null if no channel was opened. */
     @Nullable
-    Handshake lastHandshake() {
+    ChannelHandshake lastHandshake() {
         return lastHandshake;
     }
 
@@ -252,7 +254,8 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         link = opened;
         queue.attach(opened);
-        Handshake started = dialer.newHandshake(node, errors.address(), name, call -> queue.sendAhead(opened, call));
+        ChannelHandshake started =
+                dialer.newHandshake(node, errors.address(), name, call -> queue.sendAhead(opened, call));
         handshake = started;
         lastHandshake = started;
         CompletableFuture<?> unused = started.run(
@@ -296,13 +299,13 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         queue.resumeSendersIfWritable();
     }
 
-    private void afterHandshake(NodeLink opened, Handshake completed, Handshake.Result result) {
+    private void afterHandshake(NodeLink opened, ChannelHandshake completed, ChannelHandshake.Result result) {
         if (opened.isClosed()) {
             return;
         }
-        if (result instanceof Handshake.Rejected rejected) {
+        if (result instanceof ChannelHandshake.Rejected rejected) {
             opened.fail(rejected.cause());
-        } else if (result instanceof Handshake.Outdated outdated) {
+        } else if (result instanceof ChannelHandshake.Outdated outdated) {
             failRoutedBefore(outdated.minVersion());
             if (!opened.isClosed()) {
                 replaceChannel(opened, queue.cause()); // a mover may kill a channel with an outdated name

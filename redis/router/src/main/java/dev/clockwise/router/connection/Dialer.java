@@ -6,6 +6,7 @@ import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.WriteBatcher;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
@@ -88,8 +89,8 @@ public final class Dialer {
         return killer;
     }
 
-    Handshake newHandshake(Node node, NodeAddress address, ConnectionName name, Consumer<Call> channel) {
-        return new Handshake(
+    ChannelHandshake newHandshake(Node node, NodeAddress address, ConnectionName name, Consumer<Call> channel) {
+        return new ChannelHandshake(
                 node, address, serverOptions.apply(address).credentials().loginFor(address), name, channel);
     }
 

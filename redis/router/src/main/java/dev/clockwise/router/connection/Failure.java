@@ -1,5 +1,6 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeMeter.Outcome;
 import org.jspecify.annotations.Nullable;
 
@@ -58,13 +59,5 @@ public record Failure(Kind kind, String text, @Nullable DisconnectReason cause) 
     /** Returns the complete error for the client. */
     public String error() {
         return kind.code() + " " + text;
-    }
-
-    private static final int MAX_DISPLAY_CHARS = 200;
-
-    /** Converts text from a node to a single line of limited length, for use in messages. */
-    public static String sanitize(String text) {
-        String line = text.strip().replaceAll("\\p{Cntrl}+", " ");
-        return line.length() > MAX_DISPLAY_CHARS ? line.substring(0, MAX_DISPLAY_CHARS) + "…" : line;
     }
 }

@@ -2,6 +2,7 @@ package dev.clockwise.router.connection;
 
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
@@ -43,8 +44,9 @@ final class HostBinding {
     }
 
     void resolve(NodeLink link, NodeAddress server, Consumer<NodeAddress> connect) {
-        HostResolver resolver = dialer.environment().hostResolver();
-        HostTracker next = resolver == null ? null : resolver.tracker(server);
+        HostTracker next = dialer.environment() instanceof ResolvingEnvironment resolving
+                ? resolving.hostResolver().tracker(server)
+                : null;
         if (next != tracker) {
             close(); // the Sentinels have chosen another host
         }
@@ -74,7 +76,7 @@ final class HostBinding {
         }
     }
 
-    void onAccepted(Handshake handshake) {
+    void onAccepted(ChannelHandshake handshake) {
         serving = hasFullHandshake();
         if (tracker != null && !handshake.runId().equals(Handshake.UNKNOWN_RUN_ID)) {
             tracker.onAccepted(handshake.runId());
@@ -116,7 +118,7 @@ final class HostBinding {
         return CompletableFuture.supplyAsync(() -> connector.copyFor(address, false), loop)
                 .thenComposeAsync(
                         probe -> probe.connectNow().thenApply(settled -> {
-                            Handshake handshake = probe.lastHandshake();
+                            ChannelHandshake handshake = probe.lastHandshake();
                             Probe result = new Probe(
                                     probe.state() == Connector.State.READY,
                                     handshake != null && probe.queue().cause().kind() != DisconnectReason.Kind.TIMEOUT,
@@ -138,7 +140,7 @@ final class HostBinding {
         return CompletableFuture.supplyAsync(() -> connector.copyFor(address, true), loop)
                 .thenCompose(control -> {
                     Consumer<ConnectionId> unblock = id -> loop.execute(() -> {
-                        CompletableFuture<?> unused = NodeClient.over(control::send)
+                        CompletableFuture<?> unused = CallClient.over(control::send)
                                 .execute("CLIENT", "UNBLOCK", Long.toString(id.id()), "ERROR");
                     });
                     return CompletableFuture.allOf(bindings.stream()
@@ -154,7 +156,7 @@ final class HostBinding {
 
     private void drain(Consumer<ConnectionId> unblock, long deadlineNanos, CompletableFuture<Void> drained) {
         CallQueue queue = connector.queue();
-        Handshake handshake = connector.handshake();
+        ChannelHandshake handshake = connector.handshake();
         ConnectionId id = handshake == null ? null : handshake.id();
         queue.setDraining(true);
         if (queue.calls().unansweredCount() > 0 && LoopClock.nanoTime(loop) - deadlineNanos < 0) {

@@ -1,9 +1,12 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.ConnectionRole;
 import dev.clockwise.router.node.ConnectionStatus;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import io.netty.util.concurrent.Future;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +89,7 @@ public final class NodeConnection {
      * one.
      */
     public @Nullable ConnectionId id() {
-        Handshake handshake = connector.handshake();
+        ChannelHandshake handshake = connector.handshake();
         return handshake == null ? null : handshake.id();
     }
 
@@ -95,8 +98,13 @@ public final class NodeConnection {
      * one.
      */
     public String runId() {
-        Handshake handshake = connector.handshake();
+        ChannelHandshake handshake = connector.handshake();
         return handshake == null ? Handshake.UNKNOWN_RUN_ID : handshake.runId();
+    }
+
+    /** Returns a client for use in this connection's event loop. Its results fail with {@link NodeClient.CommandFailure}. */
+    public NodeClient client() {
+        return CallClient.over(this::send);
     }
 
     /**
@@ -242,7 +250,7 @@ public final class NodeConnection {
 
     /** Runs the {@linkplain Handshake.Step#maintain periodic maintenance} of the final handshake step. */
     public void maintain() {
-        Handshake handshake = connector.handshake();
+        ChannelHandshake handshake = connector.handshake();
         if (isReady() && handshake != null && database() == 0 && maintenance.isDone()) {
             maintenance = dialer.lastStep().maintain(handshake);
         }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
 
 /** Builds the {@link Failure}s for calls to one node. Immutable. */

@@ -3,7 +3,9 @@ package dev.clockwise.router.connection;
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.OutputBuffer;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.io.WriteBatcher;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
@@ -336,6 +338,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 ? "closed"
                 : Objects.requireNonNullElse(
                         cause.getMessage(), cause.getClass().getSimpleName());
-        return Failure.sanitize(message);
+        return ServerText.sanitize(message);
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.DisconnectReason;
 
 /** A listener for the events of a node connection. Called in the connection's event loop. */
 public interface NodeObserver {

@@ -1,6 +1,7 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ final class StaleWriteGuard {
         this.inDoubt = dialer.inDoubtConnections(NodeAddress.of(node), Handshake.UNKNOWN_RUN_ID);
     }
 
-    void onHandshakeAccepted(Handshake handshake) {
+    void onHandshakeAccepted(ChannelHandshake handshake) {
         inDoubt = dialer.inDoubtConnections(handshake.address(), handshake.runId());
         id = handshake.id();
     }

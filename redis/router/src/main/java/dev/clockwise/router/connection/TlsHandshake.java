@@ -1,5 +1,6 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.secret.ClientTls;

@@ -1,5 +1,7 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
@@ -99,7 +101,7 @@ final class TransactionGuard {
     @Nullable
     ByteBuf onReply(Call transaction, ByteBuf reply) {
         String error = RedisProtocol.isError(reply)
-                ? Failure.sanitize(reply.toString(StandardCharsets.UTF_8).substring(1))
+                ? ServerText.sanitize(reply.toString(StandardCharsets.UTF_8).substring(1))
                 : null;
         int index = replyCount++;
         if (index == 0 && error != null) {
@@ -141,6 +143,6 @@ final class TransactionGuard {
     }
 
     private static @Nullable String errorOf(Value reply) {
-        return reply instanceof Value.Error error ? Failure.sanitize(error.text()) : null;
+        return reply instanceof Value.Error error ? ServerText.sanitize(error.text()) : null;
     }
 }

@@ -1,7 +1,7 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.nio.charset.StandardCharsets;
@@ -113,8 +113,7 @@ public final class Fence {
         }
         return connection
                 .connectNow()
-                .thenCompose(connected -> new Raiser(
-                                NodeClient.over(connection), fencing::readStoreVersion, connection.runId())
+                .thenCompose(connected -> new Raiser(connection.client(), fencing::readStoreVersion, connection.runId())
                         .raiseTo(version));
     }
 
@@ -127,7 +126,7 @@ public final class Fence {
      * @return a future that never fails, because a missing fence only causes reads of the store
      */
     public static CompletableFuture<?> restoreAfterFlush(NodeConnection flushed, NodeConnection database0) {
-        NodeClient client = NodeClient.over(flushed);
+        NodeClient client = flushed.client();
         return client.execute(
                         flushed.database() == 0 ? readCommand() : RespConversions.command("EVAL", READ_SCRIPT, 1, KEY))
                 .thenCompose(before -> {
@@ -135,7 +134,8 @@ public final class Fence {
                     return version == NONE
                             ? CompletableFuture.completedFuture(before)
                             : client.execute("PING")
-                                    .thenCompose(afterFlush -> NodeClient.over(database0)
+                                    .thenCompose(afterFlush -> database0
+                                            .client()
                                             .execute("SET", KEY, encode(version, RESTORED_RUN_ID), "NX"));
                 })
                 .exceptionally(error -> new Value.Nothing());

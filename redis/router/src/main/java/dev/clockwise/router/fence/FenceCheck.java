@@ -1,10 +1,10 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.connection.ConnectionRole;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.ClientEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -162,8 +162,8 @@ final class FenceCheck {
         } else {
             handshake.reject(
                     DisconnectReason.Kind.REFUSED,
-                    "its fence cannot be read (GETRANGE " + Fence.KEY + " answered -" + Failure.sanitize(failed.error())
-                            + ")");
+                    "its fence cannot be read (GETRANGE " + Fence.KEY + " answered -"
+                            + ServerText.sanitize(failed.error()) + ")");
         }
     }
 
@@ -268,7 +268,7 @@ final class FenceCheck {
             LOG.warn(
                     "the fence at {} is invalid ({}) and will be replaced; look for a script that writes {}",
                     handshake.address(),
-                    Failure.sanitize(rawValue),
+                    ServerText.sanitize(rawValue),
                     Fence.KEY);
         }
     }
@@ -279,7 +279,7 @@ final class FenceCheck {
                     "the fence at {} cannot be written ({}), so each new connection must read the"
                             + " topology store: allow +eval +time +set on {}",
                     handshake.address(),
-                    Failure.sanitize(failed.error()),
+                    ServerText.sanitize(failed.error()),
                     Fence.KEY);
         }
     }

@@ -1,10 +1,10 @@
 package dev.clockwise.router.fence;
 
-import dev.clockwise.router.connection.ConnectionRole;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentException;

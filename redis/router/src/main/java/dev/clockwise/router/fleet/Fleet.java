@@ -2,13 +2,13 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.InDoubtConnections;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fence.ObservedFences;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;

@@ -2,10 +2,10 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.connection.ResolvingEnvironment;
 import dev.clockwise.router.connection.RoutingVersions;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.io.Futures;
@@ -14,6 +14,7 @@ import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.WriteBatcher;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.ConnectionStatus;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeMeter;
@@ -432,7 +433,9 @@ public final class FleetLoop {
 
     /** Returns a line for each of a node's host names that no longer resolves to the address in use. Thread-safe. */
     public Stream<String> staleAddresses(Node node) {
-        return Stream.ofNullable(environment.hostResolver()).flatMap(resolver -> resolver.staleAddresses(node));
+        return environment instanceof ResolvingEnvironment resolving
+                ? resolving.hostResolver().staleAddresses(node)
+                : Stream.empty();
     }
 
     public EventLoop eventLoop() {

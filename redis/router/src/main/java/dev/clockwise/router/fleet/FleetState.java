@@ -2,10 +2,10 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.connection.DisconnectReason;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.membership.ReachabilitySnapshot;
 import dev.clockwise.router.membership.ReadLease;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.resharding.CrossSlotCommands;
 import java.util.HashMap;

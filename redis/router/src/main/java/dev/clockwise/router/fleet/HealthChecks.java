@@ -2,10 +2,10 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Call;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.io.BackgroundTasks;
+import dev.clockwise.router.io.ServerText;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -78,7 +78,7 @@ final class HealthChecks implements AutoCloseable {
                             healthy
                                     ? NodeHealth::onCheckPassed
                                     : health ->
-                                            health.onFailure("unexpected reply to PING: " + Failure.sanitize(text)));
+                                            health.onFailure("unexpected reply to PING: " + ServerText.sanitize(text)));
                 },
                 failure -> report(node, health -> health.onFailure("no reply to PING")));
     }

@@ -2,9 +2,6 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.connection.ConnectionRole;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
@@ -15,9 +12,12 @@ import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.identity.Verdict.Status;
 import dev.clockwise.router.io.LoopClock;
+import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Revision;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ public final class IdentityGuard {
 
     /** Checks the server behind a connection that does not reconnect, before it is claimed for a replicated node. */
     public CompletableFuture<Verdict> checkReplicated(Revision revision, NodeConnection connection) {
-        return verifier.read(revision, connection.node(), NodeClient.over(connection), connection::runId)
+        return verifier.read(revision, connection.node(), connection.client(), connection::runId)
                 .thenApply(identity -> learnAndCheck(revision, connection.node(), identity, Purpose.FLUSH));
     }
 
@@ -119,7 +119,7 @@ public final class IdentityGuard {
         if (!connection.isReady() || loop.table().membership() != null || isMarkDenied(node)) {
             return;
         }
-        NodeClient client = NodeClient.over(connection);
+        NodeClient client = connection.client();
         String runId = connection.runId();
         CompletableFuture<ServerIdentity> read = hasStatus(node, Status.VERIFIED)
                 ? ServerIdentity.readMark(client, runId)

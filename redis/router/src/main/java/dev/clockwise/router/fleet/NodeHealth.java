@@ -1,7 +1,7 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.node.DisconnectReason;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

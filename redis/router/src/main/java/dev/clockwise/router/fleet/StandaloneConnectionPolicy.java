@@ -1,12 +1,12 @@
 package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import io.netty.channel.EventLoop;
 import java.util.Collection;
@@ -114,7 +114,8 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
         Node node = connection.node();
         if (connection.isReady() && checksInFlight.add(Endpoint.of(node))) {
             String runId = connection.runId();
-            CompletableFuture<?> unused = NodeClient.over(connection)
+            CompletableFuture<?> unused = connection
+                    .client()
                     .info("replication")
                     .whenComplete((info, error) -> {
                         checksInFlight.remove(Endpoint.of(node));

@@ -1,10 +1,10 @@
 package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RoutePlanner;
 import java.util.ArrayList;
@@ -216,7 +216,7 @@ public final class NearCache implements TableWatcher {
                     tracker.node.quotedId(),
                     rejected
                             ? "allow CLIENT TRACKING and TOUCH on that node ("
-                                    + Failure.sanitize(String.valueOf(errorReply)) + ")"
+                                    + ServerText.sanitize(String.valueOf(errorReply)) + ")"
                             : "the node did not reply within half of the near cache lease; raise the lease");
         }
         retries.put(tracker.node.id(), new Retry(nowNanos + waitNanos, waitNanos));

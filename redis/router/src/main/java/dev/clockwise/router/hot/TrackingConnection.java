@@ -3,12 +3,12 @@ package dev.clockwise.router.hot;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.connection.InternalCall;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.PushListener;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
@@ -76,7 +76,8 @@ final class TrackingConnection implements PushListener {
 
     /** Connects and enables tracking, then notifies the cache of success or failure. */
     void start() {
-        CompletableFuture<?> unused = NodeClient.over(connection)
+        CompletableFuture<?> unused = connection
+                .client()
                 .execute("CLIENT", "TRACKING", "ON")
                 .whenComplete((done, error) -> {
                     if (error != null) {

@@ -1,9 +1,9 @@
 package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.identity.Evidence.Observation;
 import dev.clockwise.router.identity.Verdict.Status;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
 import java.util.ArrayList;

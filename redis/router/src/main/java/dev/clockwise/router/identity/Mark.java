@@ -1,7 +1,7 @@
 package dev.clockwise.router.identity;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.node.NodeClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Revision;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;

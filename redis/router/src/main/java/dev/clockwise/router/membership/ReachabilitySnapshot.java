@@ -1,6 +1,6 @@
 package dev.clockwise.router.membership;
 
-import dev.clockwise.router.connection.DisconnectReason;
+import dev.clockwise.router.node.DisconnectReason;
 import java.util.Map;
 import java.util.Set;
 

@@ -1,9 +1,9 @@
 package dev.clockwise.router.monitor;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ record NodeFault(HealthCause cause, String detail, boolean failsReads) {
      * {@code NOPERM}.
      */
     static @Nullable NodeFault ofWriteError(String error) {
-        String detail = Failure.sanitize(error);
+        String detail = ServerText.sanitize(error);
         return switch (error.split(" ", 2)[0]) {
             case "OOM", "MISCONF", "NOREPLICAS", "READONLY" -> new NodeFault(HealthCause.NODE_REFUSES, detail, false);
             case "BUSY", "LOADING", "MASTERDOWN", "NOAUTH" -> new NodeFault(HealthCause.NODE_REFUSES, detail, true);

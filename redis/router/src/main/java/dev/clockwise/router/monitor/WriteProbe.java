@@ -4,12 +4,12 @@ import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
 import dev.clockwise.router.cluster.routing.ClusterPlanner;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.TableWatcher;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.wire.reply.RespConversions;
 import java.nio.charset.StandardCharsets;
@@ -144,7 +144,7 @@ final class WriteProbe {
                     if (text.startsWith("-ERR DB ") || text.startsWith("-NOPERM ")) {
                         databaseProblems.put(
                                 endpoint,
-                                "SELECT " + (count - 1) + " is refused (" + Failure.sanitize(text.substring(1))
+                                "SELECT " + (count - 1) + " is refused (" + ServerText.sanitize(text.substring(1))
                                         + "): set databases to at least " + count
                                         + " in its configuration, and allow +select");
                     } else {

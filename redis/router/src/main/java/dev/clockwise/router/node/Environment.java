@@ -1,6 +1,5 @@
 package dev.clockwise.router.node;
 
-import dev.clockwise.router.connection.HostResolver;
 import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.MemoryBudget;
 import io.netty.channel.ChannelFuture;
@@ -12,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the router's clock, timers, randomness and network. Simulations replace it with a virtual clock and network.
@@ -48,11 +46,6 @@ public interface Environment {
     /** Returns the file descriptor budget for clients. */
     default DescriptorBudget descriptors() {
         return DescriptorBudget.unlimited();
-    }
-
-    /** Returns the resolver for host names, or null if {@link #connect} accepts them directly. */
-    default @Nullable HostResolver hostResolver() {
-        return null;
     }
 
     /** Starts connecting to a node in the given event loop, with a timeout. */

@@ -1,17 +1,21 @@
 /**
- * The options and metrics of the connections to nodes. The supported API is {@code NodeOptions}, {@code NodeMeters} and
- * {@code ConnectionStatus}.
+ * Describes nodes and how to reach them: addresses, options, metrics, and the interfaces through which other code talks
+ * to a server. The package {@code connection} implements the connections, and nothing here depends on it.
  *
- * <p>The other types are internal. They are here because released signatures name them:
+ * <p>The supported API is {@code NodeOptions}, {@code NodeMeters} and {@code ConnectionStatus}. The other types are
+ * internal:
  *
  * <ul>
- *   <li>{@code NodeCredentials} is a component of {@code NodeOptions}. It takes a {@code NodeAddress}, which may
- *       contain a {@code SentinelAddress}, and uses the package-private {@code HostVerifyingSslContext}.
- *   <li>{@code NodeMeter} is returned by {@code NodeMeters.all}.
- *   <li>{@code Endpoint} is a parameter of {@code RoutingTable.has}.
- *   <li>{@code Environment} and {@code Handshake} appear in {@code Fleet.start}. By subject, they belong to the
- *       internal package {@code connection}, on which no other type here may depend.
+ *   <li>{@code NodeAddress}, {@code SentinelAddress}, {@code Endpoint} and {@code NodeCredentials} say where a node is
+ *       and how to authenticate.
+ *   <li>{@code Environment} provides the clock and the network.
+ *   <li>{@code NodeClient} sends Clockwise's own commands.
+ *   <li>{@code Handshake} lets other packages check a new channel according to its {@code ConnectionRole}, and reject it
+ *       with a {@code DisconnectReason}.
  * </ul>
+ *
+ * <p>Released signatures name {@code NodeCredentials}, {@code NodeMeter}, {@code Endpoint}, {@code Environment} and
+ * {@code Handshake}, so these types cannot move to another package.
  */
 @NullMarked
 package dev.clockwise.router.node;

@@ -1,15 +1,15 @@
 package dev.clockwise.router.reads;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -133,7 +133,7 @@ public final class RedisReplica {
         }
         checking = true;
         NodeConnection connection = connection(controlLoop, RedisProtocol.RESP2);
-        NodeClient client = NodeClient.over(connection);
+        NodeClient client = connection.client();
         CompletableFuture<?> unused = client.info("server")
                 .thenAcceptBoth(client.info("replication"), (server, replication) -> {
                     reportedZone = server.text("availability_zone");
@@ -148,7 +148,7 @@ public final class RedisReplica {
                         NodeClient.CommandFailure failure = NodeClient.CommandFailure.of(error);
                         revokeLease(
                                 failure.isErrorReply()
-                                        ? Failure.sanitize(failure.error())
+                                        ? ServerText.sanitize(failure.error())
                                         : connection.isClosed()
                                                 ? connection.status().cause()
                                                 : "it does not reply");

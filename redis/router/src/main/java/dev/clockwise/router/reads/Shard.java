@@ -1,14 +1,14 @@
 package dev.clockwise.router.reads;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.HashMap;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class Shard {
         }
         polling = true;
         // This connection is fenced, so a router with an outdated topology cannot renew any lease.
-        NodeClient primary = NodeClient.over(loop.connectionTo(node));
+        NodeClient primary = loop.connectionTo(node).client();
         CompletableFuture<?> done = configuredZone != null && !table.isCluster()
                 ? CompletableFuture.completedFuture(null)
                 : primary.info("server").thenAccept(info -> {
@@ -101,7 +101,9 @@ public final class Shard {
         if (failure != null && failure.isErrorReply() && !failure.error().equals(loggedError)) {
             loggedError = failure.error();
             LOG.warn(
-                    "cannot read the zone and replicas of node {}: {}", node.quotedId(), Failure.sanitize(loggedError));
+                    "cannot read the zone and replicas of node {}: {}",
+                    node.quotedId(),
+                    ServerText.sanitize(loggedError));
         }
     }
 

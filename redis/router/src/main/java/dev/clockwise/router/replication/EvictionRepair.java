@@ -1,9 +1,9 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -62,6 +62,6 @@ final class EvictionRepair {
     }
 
     private NodeClient clientFor(Holder holder) {
-        return NodeClient.over(loop.connectionTo(holder.node()));
+        return loop.connectionTo(holder.node()).client();
     }
 }

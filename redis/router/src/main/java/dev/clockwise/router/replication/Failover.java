@@ -1,13 +1,12 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
@@ -196,7 +195,8 @@ final class Failover {
             confirming = true;
             CompletableFuture<?> unused = RouterList.fetchFromAll(
                             witnesses.stream()
-                                    .map(witness -> NodeClient.over(loop.connectionTo(witness.node())))
+                                    .map(witness ->
+                                            loop.connectionTo(witness.node()).client())
                                     .toList(),
                             isUnreachableFor(down.get(0), PARTIAL_LIST_DELAY_NANOS))
                     .thenAccept(routers -> decide(membership, down, reachesAtLeastHalf, routers))

@@ -1,14 +1,14 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.ConnectionRole;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.identity.IncarnationNames;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.ConnectionRole;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,6 @@
 package dev.clockwise.router.replication;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -9,6 +8,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.text.Formatting;
@@ -226,7 +226,7 @@ final class Promotion {
         } else {
             connection.close();
         }
-        return NodeClient.over(connection);
+        return connection.client();
     }
 
     /**
@@ -247,7 +247,8 @@ final class Promotion {
             return;
         }
         Node node = membership.revision().topology().node(joining.get(0).id()).orElseThrow();
-        CompletableFuture<?> unused = RouterList.fetchVersions(NodeClient.over(loop.connectionTo(node)))
+        CompletableFuture<?> unused = RouterList.fetchVersions(
+                        loop.connectionTo(node).client())
                 .thenAccept(routers -> {
                     if (routers.containsValue(membership.version() - 1)) {
                         loop.schedule(POLL_INTERVAL_NANOS, () -> awaitRouters(membership, joining));

@@ -1,6 +1,5 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
@@ -9,6 +8,7 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.text.Formatting;
@@ -163,7 +163,7 @@ final class RejoinDetector {
                 .checkReplicated(membership.revision(), connection)
                 .thenCompose(verdict -> verdict.isTrusted()
                         ? Incarnation.claim(
-                                NodeClient.over(connection),
+                                connection.client(),
                                 holder.member().incarnation(),
                                 verdict.obsoleteState(),
                                 loop.random())
@@ -205,10 +205,10 @@ final class RejoinDetector {
                         .anyMatch(other -> other.isInSync() && !membership.isReachable(other))) {
             return CompletableFuture.completedFuture(null);
         }
-        NodeClient peerClient = NodeClient.over(loop.connectionTo(peer.node()));
+        NodeClient peerClient = loop.connectionTo(peer.node()).client();
         CompletableFuture<RouterList> routersAtPeer = RouterList.fetch(peerClient);
         CompletableFuture<Map<String, Long>> versionsAtNode =
-                RouterList.fetchVersions(NodeClient.over(loop.connectionTo(holder.node())));
+                RouterList.fetchVersions(loop.connectionTo(holder.node()).client());
         CompletableFuture<Integer> format = Incarnation.dumpFormat(peerClient);
         return CompletableFuture.allOf(routersAtPeer, versionsAtNode, format).thenRun(() -> {
             // A server may still list a connection that its router has abandoned; such a connection has an old version.

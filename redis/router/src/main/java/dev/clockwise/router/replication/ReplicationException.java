@@ -1,8 +1,8 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,7 @@ public final class ReplicationException extends RuntimeException {
                 switch (kind) {
                     case DATA_LOST -> DATA_LOST_REASON;
                     case EVICTED -> "the server has evicted its replication state, which a router will restore";
-                    default -> Failure.sanitize(error);
+                    default -> ServerText.sanitize(error);
                 });
     }
 
@@ -85,7 +85,7 @@ public final class ReplicationException extends RuntimeException {
         Throwable cause = unwrap(throwable);
         return cause instanceof ReplicationException replicationError
                 ? replicationError
-                : new ReplicationException(Kind.REFUSED, Failure.sanitize(String.valueOf(cause.getMessage())));
+                : new ReplicationException(Kind.REFUSED, ServerText.sanitize(String.valueOf(cause.getMessage())));
     }
 
     /** Unwraps the exception of a failed future, and classifies it if it is a command failure. */

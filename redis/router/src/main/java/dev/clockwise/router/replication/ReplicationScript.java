@@ -1,10 +1,10 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.clockwise.router.replication;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Fleet;
@@ -175,7 +174,7 @@ public final class ReplicationSupervisor implements TableWatcher {
     private void poll(Membership membership, Holder holder, NodeConnection connection, Runnable onDone) {
         long requestedAtNanos = loop.nanoTime();
         CompletableFuture<?> unused = ReplicationScript.poll(
-                        NodeClient.over(connection),
+                        connection.client(),
                         membership,
                         holder,
                         loop.options().nodes().name())

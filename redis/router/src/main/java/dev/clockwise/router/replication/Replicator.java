@@ -1,7 +1,6 @@
 package dev.clockwise.router.replication;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -11,6 +10,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.ReplicaSet;
@@ -163,8 +163,7 @@ public final class Replicator implements TableWatcher {
         if (serversAtVersion.contains(primary.server())) {
             return new WriteContext(membership, primary, connection.protocol(), ALREADY_RECORDED);
         }
-        CompletableFuture<?> versionRecorded = ReplicationScript.recordVersion(
-                        NodeClient.over(connection), membership, primary)
+        CompletableFuture<?> versionRecorded = ReplicationScript.recordVersion(connection.client(), membership, primary)
                 .handle((report, error) -> {
                     if (error != null && !ReplicationException.of(error).serverRejectsOlderCopies()) {
                         throw ReplicationException.withHolder(primary, error);
@@ -260,7 +259,7 @@ public final class Replicator implements TableWatcher {
     private void transfer(Batch batch) {
         batch.transfer()
                 .run(
-                        NodeClient.over(batch.connection()),
+                        batch.connection().client(),
                         new ArrayList<>(batch.entries().values()));
     }
 
@@ -270,7 +269,7 @@ public final class Replicator implements TableWatcher {
             return arguments -> CompletableFuture.failedFuture(
                     new ReplicationException(ReplicationException.Kind.RETRY, "the node has left the topology"));
         }
-        return NodeClient.over(loop.connectionTo(target.node()));
+        return loop.connectionTo(target.node()).client();
     }
 
     /** One key of a batch, with a linked list of its pending copies. */

@@ -1,7 +1,7 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.resp.Value;

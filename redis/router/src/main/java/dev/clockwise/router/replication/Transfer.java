@@ -2,10 +2,10 @@ package dev.clockwise.router.replication;
 
 import static dev.clockwise.wire.reply.RespConversions.bytesOf;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
@@ -133,7 +133,7 @@ final class Transfer {
     /** Must be called before a known value is written on the source's connection. */
     void readSequenceOnce(NodeConnection connection) {
         if (sequenceBefore == null) {
-            sequenceBefore = ReplicationScript.readSequence(NodeClient.over(connection));
+            sequenceBefore = ReplicationScript.readSequence(connection.client());
         }
     }
 

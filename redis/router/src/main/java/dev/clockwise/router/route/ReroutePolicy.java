@@ -1,7 +1,6 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -11,6 +10,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
@@ -139,11 +139,10 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
                 .computeIfAbsent(owner.id(), id -> new ReroutedWrites(owner, fallbackTtl, nanoClock))
                 .recordWrite(fallback.node(), key);
         byte[] millis = RespConversions.toArgument(Long.toString(fallbackTtl.toMillis()));
-        CompletableFuture<Value> shortened =
-                NodeClient.over(fallback).execute("EVAL", CAP_TTL_SCRIPT, "1", key, millis);
+        CompletableFuture<Value> shortened = fallback.client().execute("EVAL", CAP_TTL_SCRIPT, "1", key, millis);
         CompletableFuture<?> unused = shortened
                 // The node may forbid scripts.
-                .exceptionallyCompose(error -> NodeClient.over(fallback).execute("PEXPIRE", key, millis, "LT"))
+                .exceptionallyCompose(error -> fallback.client().execute("PEXPIRE", key, millis, "LT"))
                 .whenComplete((done, error) -> {
                     if (error != null
                             && NodeClient.CommandFailure.of(error).isErrorReply()
@@ -308,7 +307,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
             RoutingTable unused = loop.table();
             return Futures.allOf(nodes.stream()
                     .flatMap(node -> loop.sharedConnections(node).stream())
-                    .map(connection -> NodeClient.over(connection).execute("PING"))
+                    .map(connection -> connection.client().execute("PING"))
                     .toList());
         });
     }

@@ -1,7 +1,6 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.Fleet;
@@ -220,7 +219,7 @@ final class ReroutedWrites {
         CompletableFuture<?> deleted = flush
                 ? CompletableFuture.allOf(
                         Fence.restoreAfterFlush(connection, connection),
-                        NodeClient.over(connection).execute(FLUSHALL))
+                        connection.client().execute(FLUSHALL))
                 : delete(connection, trackedKeys(allFallbackIds()));
         return deleted.thenRun(() -> clear(flush));
     }
@@ -258,7 +257,7 @@ final class ReroutedWrites {
             List<byte[]> arguments = new ArrayList<>();
             arguments.add(UNLINK);
             arguments.addAll(keys.subList(from, Math.min(keys.size(), from + DELETE_BATCH_SIZE)));
-            calls.add(NodeClient.over(connection).execute(arguments));
+            calls.add(connection.client().execute(arguments));
         }
         return Futures.allOf(calls);
     }

@@ -4,14 +4,14 @@ import dev.clockwise.Node;
 import dev.clockwise.router.connection.ConnectionProbe;
 import dev.clockwise.router.connection.ConnectionProbe.Rejection;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.DisconnectReason;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.PrimaryTracker;
 import dev.clockwise.router.connection.PushListener;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -61,10 +61,9 @@ final class SentinelLink implements PushListener {
             NodeConnection current = ensureConnected();
             // During a failover, the leader reports the new epoch early, and only GET-MASTER-ADDR-BY-NAME has the new
             // address.
-            CompletableFuture<Value> master = NodeClient.over(current).execute("SENTINEL", "MASTER", name);
-            CompletableFuture<Value> server =
-                    NodeClient.over(current).execute("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
-            CompletableFuture<Value> replicas = NodeClient.over(current)
+            CompletableFuture<Value> master = current.client().execute("SENTINEL", "MASTER", name);
+            CompletableFuture<Value> server = current.client().execute("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+            CompletableFuture<Value> replicas = current.client()
                     .execute("SENTINEL", "REPLICAS", name)
                     .exceptionally(forbidden -> new Value.Nothing());
             lastQuery = CompletableFuture.allOf(master, server, replicas)
@@ -88,14 +87,14 @@ final class SentinelLink implements PushListener {
         if (current == null || current.isClosed()) {
             NodeConnection fresh = open(RedisProtocol.RESP3);
             fresh.setPushListener(this);
-            CompletableFuture<?> unused = NodeClient.over(fresh)
+            CompletableFuture<?> unused = fresh.client()
                     .execute("PSUBSCRIBE", "*")
                     .exceptionally(throwable -> {
                         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
                         if (failed.isErrorReply()) {
                             onEvent.accept(
                                     SentinelGroup.SUBSCRIBE_REJECTED_EVENT,
-                                    address + " (" + Failure.sanitize(failed.error()) + ")");
+                                    address + " (" + ServerText.sanitize(failed.error()) + ")");
                         }
                         return new Value.Nothing();
                     });

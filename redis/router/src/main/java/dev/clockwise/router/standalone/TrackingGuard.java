@@ -1,11 +1,11 @@
 package dev.clockwise.router.standalone;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -156,7 +156,7 @@ public final class TrackingGuard implements TableWatcher {
         }
 
         private NodeClient client() {
-            return NodeClient.over(loop.connectionTo(node));
+            return loop.connectionTo(node).client();
         }
     }
 }

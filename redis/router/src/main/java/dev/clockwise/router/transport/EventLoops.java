@@ -1,6 +1,7 @@
 package dev.clockwise.router.transport;
 
 import dev.clockwise.router.connection.HostResolver;
+import dev.clockwise.router.connection.ResolvingEnvironment;
 import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.node.Environment;
@@ -51,7 +52,7 @@ import java.util.random.RandomGenerator;
  * The production {@link Environment}: one thread per event loop, the system clock, and TCP over epoll if available.
  * Thread-safe.
  */
-public final class EventLoops implements Environment, AutoCloseable {
+public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
     private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private static final int SHUTDOWN_TIMEOUT_SECONDS = 5;
@@ -154,7 +155,7 @@ public final class EventLoops implements Environment, AutoCloseable {
     @Override
     public boolean isRefusal(Throwable error, long elapsedNanos) {
         if (!epoll) {
-            return Environment.super.isRefusal(error, elapsedNanos);
+            return ResolvingEnvironment.super.isRefusal(error, elapsedNanos);
         }
         String expected = String.valueOf(
                 Errors.newIOException("", Errors.ERROR_ECONNREFUSED_NEGATIVE).getMessage());

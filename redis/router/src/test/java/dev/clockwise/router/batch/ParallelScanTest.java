@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.WriteBatcher;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeCredentials;
 import io.netty.buffer.Unpooled;
@@ -51,7 +50,7 @@ class NodeSecretsTest {
         NodeAddress address = NodeAddress.of(Node.of("a").withAddress("redis://someone:s3cret@10.0.0.1"));
         List<String> reasons = new ArrayList<>();
         List<Call> calls = new ArrayList<>();
-        CompletableFuture<?> unused = new Handshake(
+        CompletableFuture<?> unused = new ChannelHandshake(
                         Node.of("a"),
                         address,
                         NodeCredentials.NONE.loginFor(address),
@@ -59,7 +58,7 @@ class NodeSecretsTest {
                         calls::add)
                 .run(RedisProtocol.RESP2, 0, 0, handshake -> {})
                 .thenAccept(result ->
-                        reasons.add(((Handshake.Rejected) result).cause().text()));
+                        reasons.add(((ChannelHandshake.Rejected) result).cause().text()));
         Call authCall = calls.get(0);
         authCall.complete(
                 Unpooled.copiedBuffer(

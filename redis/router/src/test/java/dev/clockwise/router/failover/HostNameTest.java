@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.Node;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.health.HealthCause;
@@ -184,7 +183,7 @@ class HostNameTest {
         NodeConnection connection = loop.submit(
                         () -> NodeConnection.exclusive(node(), RedisProtocol.CONTROL, dialer, any -> 0, id -> {}))
                 .get();
-        CompletableFuture<?> reply = CompletableFuture.completedFuture(NodeClient.over(connection))
+        CompletableFuture<?> reply = CompletableFuture.completedFuture(connection.client())
                 .thenComposeAsync(client -> client.execute("PING"), loop);
 
         loops.close();

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.fleet.Membership;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.transport.EventLoops;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.difference.Change;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.Checks;
@@ -106,17 +105,17 @@ class ChangedConnectionsTest extends OnTwoServers {
                         unused -> {
                             NodeConnection firstConnection = loop.openExclusive(node, RedisProtocol.RESP2);
                             NodeConnection secondConnection = loop.openExclusive(node, RedisProtocol.RESP2);
-                            return NodeClient.over(firstConnection)
+                            return firstConnection
+                                    .client()
                                     .execute("BLPOP", "list", "0")
                                     .applyToEither(
-                                            NodeClient.over(secondConnection).execute("BLPOP", "list", "0"),
-                                            element -> element)
+                                            secondConnection.client().execute("BLPOP", "list", "0"), element -> element)
                                     .thenCompose(element -> {
                                         (firstConnection.pendingCount() > 0 ? firstConnection : secondConnection)
                                                 .abort();
                                         return Futures.allOf(IntStream.range(0, 20)
-                                                .mapToObj(i -> NodeClient.over(
-                                                                loop.openExclusive(node, RedisProtocol.RESP2))
+                                                .mapToObj(i -> loop.openExclusive(node, RedisProtocol.RESP2)
+                                                        .client()
                                                         .execute("PING"))
                                                 .toList());
                                     });

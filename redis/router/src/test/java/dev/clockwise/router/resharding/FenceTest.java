@@ -9,7 +9,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fence.Fence;
@@ -430,9 +429,7 @@ class FenceTest {
         Dialer dialer = Sentinels.newDialer(loops, loop, LONG_TIMEOUTS, Handshake.Step.NONE);
         CompletableFuture<Value> reply = CompletableFuture.completedFuture(dialer)
                 .thenComposeAsync(
-                        unfenced ->
-                                NodeClient.over(moverConnection(unfenced, 3)).execute("SET", "k", "1"),
-                        loop);
+                        unfenced -> moverConnection(unfenced, 3).client().execute("SET", "k", "1"), loop);
         assertThat(reply.join()).hasToString("OK");
         assertThat(direct.call("INFO commandstats")).doesNotContain("getrange");
     }
@@ -443,11 +440,11 @@ class FenceTest {
             long[] version = {3};
             NodeConnection connection = NodeConnection.exclusive(
                     TestFleet.node("a", node.port()), RedisProtocol.RESP2, dialer, any -> version[0], id -> {});
-            CompletableFuture<?> nameBeforeRename = NodeClient.over(connection).execute("CLIENT", "GETNAME");
+            CompletableFuture<?> nameBeforeRename = connection.client().execute("CLIENT", "GETNAME");
             version[0] = 4;
             connection.announceVersion();
             return nameBeforeRename.thenCombine(
-                    NodeClient.over(connection).execute("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
+                    connection.client().execute("CLIENT", "GETNAME"), (first, second) -> first + " " + second);
         });
         assertThat(names.join()).matches(".*,version:3 .*,version:4");
     }
@@ -480,7 +477,7 @@ class FenceTest {
         CompletableFuture<Revision> lateStoreRead = source.nextAnswer();
         CompletableFuture<Long> raisedVersion = withDialer(source, dialer -> {
             NodeConnection connection = moverConnection(dialer, 3);
-            return NodeClient.over(connection).execute("FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
+            return connection.client().execute("FLUSHALL").thenCompose(done -> Fence.raise(connection, 3));
         });
         await().until(() -> source.reads.get() == 1);
         source.nextAnswer().complete(revisionAt(7));

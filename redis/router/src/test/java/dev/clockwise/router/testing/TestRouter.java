@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.command.session.RedisClient;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -128,7 +127,8 @@ public class TestRouter implements AutoCloseable {
     /** Waits until a node has answered all commands sent to its current address. */
     public void awaitRepliesFrom(String id) {
         Node node = topology().node(id).orElseThrow();
-        fleet().inEachLoop(loop -> NodeClient.over(loop.connectionTo(node))
+        fleet().inEachLoop(loop -> loop.connectionTo(node)
+                        .client()
                         .send(TestClient.splitArguments("PING"))
                         .thenRun(() -> {}))
                 .join();

@@ -4,9 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.topology.text.Formatting;
@@ -71,7 +71,7 @@ public final class ConfigCommands {
             for (int i = 1; i < settingsByNode.size(); i++) {
                 if (!Objects.equals(
                         settingsByNode.get(0).get(name), settingsByNode.get(i).get(name))) {
-                    differences.add(Failure.sanitize(name) + " ("
+                    differences.add(ServerText.sanitize(name) + " ("
                             + plan.parts().get(0).node().id() + " and "
                             + plan.parts().get(i).node().id() + ")");
                     break;
@@ -128,8 +128,8 @@ public final class ConfigCommands {
                 String value = current.get(name);
                 if (value == null || !normalize(name, value).equals(normalize(name, setting.getValue()))) {
                     return RouterError.of("ERR CONFIG SET cannot change settings through the router ("
-                            + Failure.sanitize(name)
-                            + " is " + (value == null ? "unknown" : "'" + Failure.sanitize(value) + "'")
+                            + ServerText.sanitize(name)
+                            + " is " + (value == null ? "unknown" : "'" + ServerText.sanitize(value) + "'")
                             + " at node " + nodes.get(i).quotedId() + "): set it on each node");
                 }
             }

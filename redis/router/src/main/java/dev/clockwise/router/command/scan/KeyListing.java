@@ -6,11 +6,12 @@ import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.connection.CallClient;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.RespConversions;
@@ -183,7 +184,7 @@ public final class KeyListing {
                 .toList();
         command.session().pauseUntilReplied();
         List<CompletableFuture<Value>> candidates = searches.stream()
-                .map(node -> NodeClient.over(call -> backend.sendRead(command, node.node(), call))
+                .map(node -> CallClient.over(call -> backend.sendRead(command, node.node(), call))
                         .execute("RANDOMKEY"))
                 .toList();
         CompletableFuture<?> unused = Futures.allOf(candidates).whenComplete((done, error) -> {

@@ -3,13 +3,13 @@ package dev.clockwise.router.replication.routing;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
@@ -96,7 +96,8 @@ final class ReplicatedFlush implements Replicator.Callback {
         } else {
             NodeConnection connection = command.session().connection(nodes.getFirst());
             outstanding = 1;
-            trackReply(NodeClient.over(connection)
+            trackReply(connection
+                    .client()
                     .execute(cursor.nextCommand(KEYS_PER_PAGE))
                     .thenCompose(page -> delete(connection, cursor.advance(page))));
         }
@@ -128,7 +129,7 @@ final class ReplicatedFlush implements Replicator.Callback {
         }
         return arguments.size() == 1
                 ? CompletableFuture.completedFuture(new Value.Nothing())
-                : NodeClient.over(connection).execute(arguments);
+                : connection.client().execute(arguments);
     }
 
     private void trackReply(CompletableFuture<Value> reply) {

@@ -2,7 +2,6 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.catalog.ScriptPolicy;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.replication.ReplicationScript;
@@ -45,9 +44,8 @@ public record ReplicatedScriptPolicy(ScriptCatalog catalog) implements ScriptPol
     public CompletableFuture<?> loadRewritten(NodeConnection connection, byte[] script) {
         ScriptCatalog.Wrapped wrapped = catalog.wrap(script);
         return CompletableFuture.allOf(
-                        NodeClient.over(connection).execute("SCRIPT", "LOAD", wrapped.text()),
-                        ReplicationScript.registerScript(
-                                NodeClient.over(connection), wrapped.clientSha(), wrapped.sha()))
+                        connection.client().execute("SCRIPT", "LOAD", wrapped.text()),
+                        ReplicationScript.registerScript(connection.client(), wrapped.clientSha(), wrapped.sha()))
                 .handle((done, error) -> error == null);
     }
 }

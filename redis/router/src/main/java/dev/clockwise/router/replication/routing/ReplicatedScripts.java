@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fence.ReservedKeys;
@@ -127,7 +126,7 @@ public final class ReplicatedScripts {
     }
 
     private CompletableFuture<Void> lookUp(String sha, Holder holder, CompletableFuture<Boolean> found) {
-        return ReplicationScript.findScript(NodeClient.over(loop.connectionTo(holder.node())), sha)
+        return ReplicationScript.findScript(loop.connectionTo(holder.node()).client(), sha)
                 .thenAccept(reply -> {
                     if (reply instanceof Value.Text wrappedSha) {
                         catalog.add(new ScriptCatalog.Wrapped(sha, wrappedSha.toString(), new byte[0]));

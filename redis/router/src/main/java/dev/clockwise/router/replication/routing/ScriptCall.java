@@ -4,9 +4,9 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.NodeClient;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.resp.Request;
@@ -82,7 +82,9 @@ final class ScriptCall extends RelayedCall {
             super.onReply(Unpooled.wrappedBuffer(error.getBytes(StandardCharsets.ISO_8859_1)));
             return;
         }
-        CompletableFuture<?> unused = NodeClient.over(command.session().connection(node))
+        CompletableFuture<?> unused = command.session()
+                .connection(node)
+                .client()
                 .execute("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
                 .whenComplete((sha, cause) -> command.pending()
                         .completeWithCallError(

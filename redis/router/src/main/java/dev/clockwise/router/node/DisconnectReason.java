@@ -1,15 +1,24 @@
-package dev.clockwise.router.connection;
+package dev.clockwise.router.node;
 
-/** Why a channel was closed or could not be opened. {@code text} is a human-readable line. */
+/**
+ * Why a channel was closed or could not be opened. {@code text} is a human-readable line.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public record DisconnectReason(Kind kind, String text) {
-    static final DisconnectReason TLS_CLOSED = of("the server closed the connection during the TLS handshake");
+    public static final DisconnectReason TLS_CLOSED = of("the server closed the connection during the TLS handshake");
     public static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
-    static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
+    public static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
 
     /** The text is the same in every locale, because {@code status} of earlier releases looks for it. */
-    static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
+    public static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
 
-    /** The categories that the router handles differently. */
+    /**
+     * The categories that the router handles differently.
+     *
+     * @hidden internal
+     */
     public enum Kind {
         /** The node is alive but is running a script. */
         BUSY,
@@ -29,7 +38,7 @@ public record DisconnectReason(Kind kind, String text) {
         OTHER
     }
 
-    static DisconnectReason of(String text) {
+    public static DisconnectReason of(String text) {
         return new DisconnectReason(Kind.OTHER, text);
     }
 }

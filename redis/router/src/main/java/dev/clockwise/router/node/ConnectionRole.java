@@ -1,9 +1,12 @@
-package dev.clockwise.router.connection;
+package dev.clockwise.router.node;
 
 /**
  * The purpose of a node connection. The role determines what happens if the server's fence (its minimum topology
  * version) is above the connection's version.
+ *
+ * @hidden internal
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public enum ConnectionRole {
     /** Reloads the topology and continues with the newer version. */
     ROUTER,
@@ -18,7 +21,7 @@ public enum ConnectionRole {
     REPLICA_READER;
 
     /** Returns whether the connection may write, and so carries a topology version in its client name. */
-    boolean isFenced() {
+    public boolean isFenced() {
         return this == ROUTER || this == MOVER;
     }
 }

@@ -1,56 +1,31 @@
-package dev.clockwise.router.connection;
+package dev.clockwise.router.node;
 
+import dev.clockwise.router.io.ServerText;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
-import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
-import dev.clockwise.wire.resp.ValueParser;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The asynchronous Redis client for commands that Clockwise itself issues. A command is never sent twice. */
-// Error Prone does not know @hidden on types, and the reply types are as internal as this one.
+/**
+ * The asynchronous Redis client for commands that Clockwise itself issues. A command is never sent twice.
+ *
+ * @hidden internal
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 @FunctionalInterface
 public interface NodeClient {
-    /** Returns a client for use in the connection's event loop. Its results fail with {@link CommandFailure}. */
-    static NodeClient over(NodeConnection connection) {
-        return over(connection::send);
-    }
-
-    /** Returns a client over anything that sends calls, such as a handshake. */
-    static NodeClient over(Consumer<Call> connection) {
-        return over(connection, failure -> new CommandFailure(failure.error(), failure));
-    }
-
-    /** Returns a client that uses {@code exceptionFactory} to create the exception for a command without a reply. */
-    static NodeClient over(Consumer<Call> connection, Function<Failure, RuntimeException> exceptionFactory) {
-        return arguments -> {
-            CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
-            CompletableFuture<Value> value = reply.thenApply(ValueParser::parse);
-            connection.accept(new InternalCall(
-                    RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments)
-                            .frame(),
-                    reply::complete,
-                    failure -> value.completeExceptionally(exceptionFactory.apply(failure))));
-            return value;
-        };
-    }
-
     /** Sends a command. An error reply is returned as a {@link Value.Error}; the result fails only if there is no reply. */
     CompletableFuture<Value> send(byte[]... arguments);
 
     /** Returns the exception for an error reply. */
     default RuntimeException toException(String command, String errorReply) {
-        return new CommandFailure(errorReply, null);
+        return CommandFailure.ofErrorReply(errorReply);
     }
 
     /**
@@ -82,15 +57,30 @@ public interface NodeClient {
         return execute("CLIENT", "LIST", List.of(filter)).thenApply(reply -> ClientEntry.parseList(reply.toString()));
     }
 
-    /** Thrown if the node replied with an error or did not reply. The message is a valid Redis error. */
+    /**
+     * Thrown if the node replied with an error or did not reply. The message is a valid Redis error.
+     *
+     * @hidden internal
+     */
     final class CommandFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final transient @Nullable Failure failure;
+        private final boolean errorReply;
+        private final transient @Nullable DisconnectReason disconnectReason;
 
-        private CommandFailure(String error, @Nullable Failure failure) {
+        private CommandFailure(String error, boolean errorReply, @Nullable DisconnectReason disconnectReason) {
             super(error, null, false, false);
-            this.failure = failure;
+            this.errorReply = errorReply;
+            this.disconnectReason = disconnectReason;
+        }
+
+        private static CommandFailure ofErrorReply(String error) {
+            return new CommandFailure(error, true, null);
+        }
+
+        /** Returns the failure of a command without a reply. The reason is null unless its connection failed. */
+        public static CommandFailure unanswered(String error, @Nullable DisconnectReason reason) {
+            return new CommandFailure(error, false, reason);
         }
 
         /** Unwraps or converts the exception of a failed future. */
@@ -98,7 +88,7 @@ public interface NodeClient {
             Throwable cause = throwable instanceof CompletionException ? throwable.getCause() : throwable;
             return cause instanceof CommandFailure failed
                     ? failed
-                    : new CommandFailure("ERR " + Failure.sanitize(String.valueOf(cause)), null);
+                    : ofErrorReply("ERR " + ServerText.sanitize(String.valueOf(cause)));
         }
 
         /** Returns the error, starting with its prefix. */
@@ -108,11 +98,11 @@ public interface NodeClient {
 
         /** Returns whether the error is a reply from the node, as opposed to a connection failure. */
         public boolean isErrorReply() {
-            return failure == null;
+            return errorReply;
         }
 
         public Optional<DisconnectReason> disconnectReason() {
-            return Optional.ofNullable(failure).map(Failure::cause);
+            return Optional.ofNullable(disconnectReason);
         }
     }
 }

@@ -1,0 +1,43 @@
+package dev.clockwise.router.connection;
+
+import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.wire.resp.RequestReader;
+import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** A {@link NodeClient} that sends each command as an {@link InternalCall}. Confined to the sender's event loop. */
+public final class CallClient implements NodeClient {
+    private final Consumer<Call> sender;
+    private final Function<Failure, RuntimeException> exceptionFactory;
+
+    private CallClient(Consumer<Call> sender, Function<Failure, RuntimeException> exceptionFactory) {
+        this.sender = sender;
+        this.exceptionFactory = exceptionFactory;
+    }
+
+    /** Returns a client whose results fail with {@link CommandFailure}. */
+    public static NodeClient over(Consumer<Call> sender) {
+        return over(sender, failure -> CommandFailure.unanswered(failure.error(), failure.cause()));
+    }
+
+    /** Returns a client that uses {@code exceptionFactory} to create the exception for a command without a reply. */
+    public static NodeClient over(Consumer<Call> sender, Function<Failure, RuntimeException> exceptionFactory) {
+        return new CallClient(sender, exceptionFactory);
+    }
+
+    @Override
+    public CompletableFuture<Value> send(byte[]... arguments) {
+        CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
+        CompletableFuture<Value> value = reply.thenApply(ValueParser::parse);
+        sender.accept(new InternalCall(
+                RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments).frame(),
+                reply::complete,
+                failure -> value.completeExceptionally(exceptionFactory.apply(failure))));
+        return value;
+    }
+}
