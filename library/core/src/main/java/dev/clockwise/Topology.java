@@ -330,13 +330,21 @@ public final class Topology {
      */
     @Override
     public boolean equals(Object other) {
-        return other instanceof Topology topology
-                && epoch == topology.epoch
-                && replicas == topology.replicas
-                && databases == topology.databases
-                && rule.equals(topology.rule)
-                && Objects.equals(sharding, topology.sharding)
-                && nodes.equals(topology.nodes);
+        return other instanceof Topology topology && epoch == topology.epoch && equalsIgnoringEpoch(topology);
+    }
+
+    /**
+     * Returns whether the topologies are equal in everything but their epochs.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    public boolean equalsIgnoringEpoch(Topology other) {
+        return replicas == other.replicas
+                && databases == other.databases
+                && rule.equals(other.rule)
+                && Objects.equals(sharding, other.sharding)
+                && nodes.equals(other.nodes);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.check;
 
-import static dev.clockwise.cli.load.JsonFields.items;
-import static dev.clockwise.cli.load.JsonFields.text;
+import static dev.clockwise.server.admin.status.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.text;
 
 import dev.clockwise.Placement;
 import dev.clockwise.cli.load.AdminOption;

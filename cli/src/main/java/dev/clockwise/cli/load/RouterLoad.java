@@ -1,8 +1,8 @@
 package dev.clockwise.cli.load;
 
-import static dev.clockwise.cli.load.JsonFields.items;
-import static dev.clockwise.cli.load.JsonFields.number;
-import static dev.clockwise.cli.load.JsonFields.text;
+import static dev.clockwise.server.admin.status.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.number;
+import static dev.clockwise.server.admin.status.JsonFields.text;
 
 import dev.clockwise.topology.document.Value.Mapping;
 import java.nio.charset.StandardCharsets;

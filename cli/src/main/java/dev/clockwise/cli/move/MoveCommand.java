@@ -33,6 +33,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.text.Durations;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,14 +42,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -241,14 +239,9 @@ public final class MoveCommand implements Callable<Integer> {
         if (targetOptions.isCancel()) {
             throw new CliException("--max-pause does not apply to --cancel: remove it");
         }
-        Matcher time = Pattern.compile("([0-9]{1,9})(ms|s|m)").matcher(value);
-        Map<String, Long> units = Map.of("ms", 1L, "s", 1000L, "m", 60_000L);
-        long millis = time.matches() ? Long.parseLong(time.group(1)) * units.getOrDefault(time.group(2), 0L) : 0;
-        if (millis < 1 || millis > 600_000) {
-            throw new CliException("--max-pause must be a duration from 1ms to 10m (was " + Formatting.quoted(value)
-                    + "): write a whole number and a unit, such as 500ms or 5s");
-        }
-        return Duration.ofMillis(millis);
+        return Durations.parse(value, Duration.ofMillis(1), Duration.ofMinutes(10))
+                .orElseThrow(() -> new CliException("--max-pause must be a duration from 1ms to 10m (was "
+                        + Formatting.quoted(value) + "): write a whole number and a unit, such as 500ms or 5s"));
     }
 
     private int moveSlots(TopologyLocation cluster, MoveOptions options, @Nullable Consumer<String> uriPublisher) {

@@ -83,9 +83,7 @@ final class MoveText {
 
     static boolean differOnlyInDatabases(Topology before, Topology after) {
         return before.databases() != after.databases()
-                && before.withDatabases(after.databases())
-                        .withEpoch(after.epoch())
-                        .equals(after);
+                && before.withDatabases(after.databases()).equalsIgnoringEpoch(after);
     }
 
     void printDroppedDatabases(Topology before, Topology after) {

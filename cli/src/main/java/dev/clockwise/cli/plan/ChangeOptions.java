@@ -103,7 +103,7 @@ public final class ChangeOptions {
         }
         Topology changed = sharding.applyTo(applyNodeChanges(withNewRule, terminal));
         ShardingFormat.validate(changed);
-        if (changed.withEpoch(topology.epoch()).equals(topology)) {
+        if (changed.equalsIgnoringEpoch(topology)) {
             return before;
         }
         Topology next = changed.withEpoch(topology.nextEpoch());

@@ -63,8 +63,7 @@ public final class TopologyPublisher {
     }
 
     private static boolean isAlreadyApplied(Revision current, Topology target) {
-        return current.state() == Revision.State.PLAIN
-                && target.withEpoch(current.topology().epoch()).equals(current.topology());
+        return current.state() == Revision.State.PLAIN && target.equalsIgnoringEpoch(current.topology());
     }
 
     /** Fails if a move is in progress, unless {@code force} is set, because publishing would cancel the move. */

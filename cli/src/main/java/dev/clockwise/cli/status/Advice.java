@@ -1,7 +1,7 @@
 package dev.clockwise.cli.status;
 
-import dev.clockwise.cli.load.JsonFields;
 import dev.clockwise.server.admin.status.HealthHeadlines;
+import dev.clockwise.server.admin.status.JsonFields;
 import dev.clockwise.server.admin.status.SuggestedCommands;
 import java.util.ArrayList;
 import java.util.List;

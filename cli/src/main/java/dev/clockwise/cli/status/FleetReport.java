@@ -1,8 +1,8 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.cli.load.JsonFields.items;
-import static dev.clockwise.cli.load.JsonFields.object;
-import static dev.clockwise.cli.load.JsonFields.text;
+import static dev.clockwise.server.admin.status.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.object;
+import static dev.clockwise.server.admin.status.JsonFields.text;
 
 import dev.clockwise.server.admin.status.RouterView;
 import dev.clockwise.server.admin.status.RouterViewParser;

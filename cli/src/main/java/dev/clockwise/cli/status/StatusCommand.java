@@ -1,6 +1,6 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.cli.load.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.items;
 
 import dev.clockwise.cli.load.AdminOption;
 import dev.clockwise.cli.terminal.CliException;

@@ -1,10 +1,10 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.cli.load.JsonFields.isNull;
-import static dev.clockwise.cli.load.JsonFields.items;
-import static dev.clockwise.cli.load.JsonFields.number;
-import static dev.clockwise.cli.load.JsonFields.object;
-import static dev.clockwise.cli.load.JsonFields.text;
+import static dev.clockwise.server.admin.status.JsonFields.isNull;
+import static dev.clockwise.server.admin.status.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.number;
+import static dev.clockwise.server.admin.status.JsonFields.object;
+import static dev.clockwise.server.admin.status.JsonFields.text;
 
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;

@@ -40,7 +40,7 @@ final class RollbackCommand extends ChangeCommand {
         // Only a move can lower the count, which must not prevent a rollback of the nodes.
         boolean keepsCount = earlier.topology().databases() < current.databases()
                 && earlier.topology().replicas() == 1
-                && !withSameDatabases.withEpoch(current.epoch()).equals(current);
+                && !withSameDatabases.equalsIgnoringEpoch(current);
         return new NamedTopology(
                 "a copy of version " + version, keepsCount ? earlier.withTopology(withSameDatabases) : earlier);
     }

@@ -33,8 +33,7 @@ final class VersionDiffCommand extends StoreCommand {
         ChangePlan plan = ChangePlan.of(NamedTopology.byVersion(before), NamedTopology.byVersion(after), terminal);
         boolean sameMove = before.state() == after.state() && before.next().equals(after.next());
         print(new VersionDiff(plan, before.state(), after.state(), sameMove));
-        boolean sameTopology =
-                before.topology().withEpoch(after.topology().epoch()).equals(after.topology());
+        boolean sameTopology = before.topology().equalsIgnoringEpoch(after.topology());
         return sameMove && sameTopology ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }
 

@@ -161,7 +161,7 @@ public record Revision(
         return state == State.PLAIN
                 && previous.state == State.HOLDING
                 && storedReplicas() == previous.nextStoredReplicas()
-                && previous.next.orElseThrow().withEpoch(topology.epoch()).equals(topology);
+                && previous.next.orElseThrow().equalsIgnoringEpoch(topology);
     }
 
     /** Returns a copy with the given version. */

@@ -62,6 +62,6 @@ public record MoveRecord(long firstVersion, Revision last, boolean cutOver, Stri
     }
 
     public static boolean equalIgnoringEpoch(Topology a, Topology b) {
-        return a.withEpoch(b.epoch()).equals(b);
+        return a.equalsIgnoringEpoch(b);
     }
 }

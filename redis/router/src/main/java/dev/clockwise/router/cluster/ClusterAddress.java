@@ -9,6 +9,7 @@ import dev.clockwise.topology.secret.ClientTls;
 import dev.clockwise.topology.secret.Credential;
 import dev.clockwise.topology.store.StoreAddress;
 import dev.clockwise.topology.store.StoreException;
+import dev.clockwise.topology.text.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,9 @@ public final class ClusterAddress {
     private static final int MAX_WAIT_SECONDS = 600;
     private static final Pattern WAIT_OPTION = optionPattern("wait");
     private static final Pattern VERIFY_OPTION = optionPattern("verify");
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,6})(ms|s)");
+
+    /** Addresses are stored in topology documents, and routers of earlier releases accept only this form. */
+    private static final Pattern WAIT_FORMAT = Pattern.compile("[0-9]{1,6}(ms|s)");
 
     private final StoreAddress parts;
     private final Duration failoverWait;
@@ -110,16 +113,12 @@ public final class ClusterAddress {
     }
 
     private static Duration parseWait(StoreAddress parts, String text) {
-        Matcher time = DURATION.matcher(text);
-        long millis =
-                time.matches() ? Long.parseLong(time.group(1)) * (time.group(2).equals("s") ? 1000 : 1) : -1;
-        if (millis < 0 || millis > 1000L * MAX_WAIT_SECONDS) {
-            throw new StoreException(
-                    parts.shown(),
-                    "the \"wait\" option must be a duration from 0s to " + MAX_WAIT_SECONDS + "s (was " + text
-                            + "): for example, wait=20s");
-        }
-        return Duration.ofMillis(millis);
+        return Durations.parse(text, Duration.ZERO, Duration.ofSeconds(MAX_WAIT_SECONDS))
+                .filter(wait -> WAIT_FORMAT.matcher(text).matches())
+                .orElseThrow(() -> new StoreException(
+                        parts.shown(),
+                        "the \"wait\" option must be a duration from 0s to " + MAX_WAIT_SECONDS + "s (was " + text
+                                + "): for example, wait=20s"));
     }
 
     /** Returns the seed servers, each as {@code HOST:PORT}. */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutingTable {
 
+    /** The number of low bits of a {@link #generation} that only the topology version determines. */
+    private static final int VERSION_BITS = 40;
+
     private final Revision revision;
     private final Topology topology;
     private final Placement placement;
@@ -112,10 +115,9 @@ public final class RoutingTable {
     }
 
     private Placement placementFor(Topology target) {
-        Placement closest =
-                movingKeys != null && equalsIgnoringEpoch(movingKeys.after().topology(), target)
-                        ? movingKeys.after()
-                        : placement;
+        Placement closest = movingKeys != null && movingKeys.after().topology().equalsIgnoringEpoch(target)
+                ? movingKeys.after()
+                : placement;
         return closest.topology().equals(target) ? closest : closest.changedTo(target);
     }
 
@@ -131,13 +133,9 @@ public final class RoutingTable {
         }
         Topology after = movingKeys.after().topology();
         return newer.next().isEmpty()
-                ? equalsIgnoringEpoch(after, newer.topology()) || equalsIgnoringEpoch(topology, newer.topology())
-                : equalsIgnoringEpoch(topology, newer.topology())
-                        && equalsIgnoringEpoch(after, newer.next().get());
-    }
-
-    private static boolean equalsIgnoringEpoch(Topology first, Topology second) {
-        return first.withEpoch(second.epoch()).equals(second);
+                ? after.equalsIgnoringEpoch(newer.topology()) || topology.equalsIgnoringEpoch(newer.topology())
+                : topology.equalsIgnoringEpoch(newer.topology())
+                        && after.equalsIgnoringEpoch(newer.next().get());
     }
 
     /** Returns a copy with the given ejected and returning nodes. */
@@ -196,7 +194,9 @@ public final class RoutingTable {
 
     /** Returns a value that differs between two tables if they may route a key to different connections. */
     public long generation() {
-        return version() ^ ((membership == null ? resolved.viewNumber() : membership.reachabilityChanges()) << 40);
+        // Routes can change within a topology version. The count of those changes goes above the bits of the version.
+        long routeChanges = membership == null ? resolved.viewNumber() : membership.reachabilityChanges();
+        return version() ^ (routeChanges << VERSION_BITS);
     }
 
     /** Returns whether this table has a later topology version, or a later view of the document's cluster. */

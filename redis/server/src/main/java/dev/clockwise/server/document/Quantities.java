@@ -2,18 +2,20 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Scalar;
+import dev.clockwise.topology.text.Durations;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses and formats the durations, sizes and addresses used in server documents. */
 final class Quantities {
 
-    private static final Pattern DURATION = Pattern.compile("(0|[1-9][0-9]{0,8})(ms|s|m|h)");
+    private static final Pattern LEADING_ZERO = Pattern.compile("0[0-9]");
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,8})(B|KB|MB|GB)");
     private static final Pattern ADDRESS = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])" + ":([0-9]{1,5})");
 
@@ -21,19 +23,11 @@ final class Quantities {
 
     /** Parses an integer with the unit ms, s, m or h. */
     static Duration parseDuration(Value value, String label, Duration min, Duration max) {
-        if (value instanceof Scalar scalar) {
-            Matcher time = DURATION.matcher(scalar.text());
-            if (time.matches()) {
-                long number = Long.parseLong(time.group(1));
-                Duration duration = switch (time.group(2)) {
-                    case "ms" -> Duration.ofMillis(number);
-                    case "s" -> Duration.ofSeconds(number);
-                    case "m" -> Duration.ofMinutes(number);
-                    default -> Duration.ofHours(number);
-                };
-                if (duration.compareTo(min) >= 0 && duration.compareTo(max) <= 0) {
-                    return duration;
-                }
+        if (value instanceof Scalar scalar
+                && !LEADING_ZERO.matcher(scalar.text()).lookingAt()) {
+            Optional<Duration> duration = Durations.parse(scalar.text(), min, max);
+            if (duration.isPresent()) {
+                return duration.get();
             }
         }
         throw value.isNot(

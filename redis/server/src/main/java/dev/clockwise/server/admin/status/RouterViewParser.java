@@ -1,13 +1,17 @@
 package dev.clockwise.server.admin.status;
 
+import static dev.clockwise.server.admin.status.JsonFields.isNull;
+import static dev.clockwise.server.admin.status.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.number;
+import static dev.clockwise.server.admin.status.JsonFields.object;
+import static dev.clockwise.server.admin.status.JsonFields.text;
+
 import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
-import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
-import dev.clockwise.topology.document.Value.Scalar;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -19,13 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RouterViewParser {
 
-    private static final String ERROR_CONTEXT = "the response";
-
     private RouterViewParser() {}
 
     /** Parses an entry. Routers of earlier releases report no topology, so no command is built from their reports. */
     public static RouterView parse(String adminUrl, Mapping fields) {
-        Mapping health = fields.require(ERROR_CONTEXT, "health").mapping("health");
+        Mapping health = object(fields, "health");
         List<HealthProblem> problems = items(health, "problems").stream()
                 .flatMap(RouterViewParser::parseProblem)
                 .toList();
@@ -96,26 +98,5 @@ public final class RouterViewParser {
 
     private static String textOr(Mapping fields, String name, String fallback) {
         return Objects.requireNonNullElse(textOrNull(fields, name), fallback);
-    }
-
-    private static boolean isNull(Mapping fields, String name) {
-        return fields.require(ERROR_CONTEXT, name) instanceof Scalar scalar
-                && !scalar.quoted()
-                && scalar.text().equals("null");
-    }
-
-    private static String text(Mapping fields, String name) {
-        Value value = fields.require(ERROR_CONTEXT, name);
-        return value instanceof Scalar scalar ? scalar.text() : value.text(name);
-    }
-
-    private static double number(Mapping fields, String name) {
-        return Double.parseDouble(text(fields, name));
-    }
-
-    private static List<Mapping> items(Mapping fields, String name) {
-        return fields.require(ERROR_CONTEXT, name).sequence(name).items().stream()
-                .map(item -> item.mapping(name))
-                .toList();
     }
 }

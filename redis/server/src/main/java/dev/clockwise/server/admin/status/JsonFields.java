@@ -1,4 +1,4 @@
-package dev.clockwise.cli.load;
+package dev.clockwise.server.admin.status;
 
 import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
