@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Formats rules, hashes and nodes for diagnosis output. */
 final class ChangeText {
 
-    private static final int MAX_LISTED_IDS = 3;
+    private static final int MAX_LISTED = 3;
 
     private ChangeText() {}
 
@@ -57,8 +57,13 @@ final class ChangeText {
 
     /** Lists the first few node ids and counts the rest. */
     static String ids(List<Node> nodes) {
-        String listed = nodes.stream().limit(MAX_LISTED_IDS).map(Node::id).collect(Collectors.joining(", "));
-        return nodes.size() <= MAX_LISTED_IDS ? listed : listed + " and " + (nodes.size() - MAX_LISTED_IDS) + " more";
+        return abbreviate(nodes.stream().map(Node::id).toList());
+    }
+
+    /** Lists the first few items and counts the rest. */
+    static String abbreviate(List<String> items) {
+        String listed = items.stream().limit(MAX_LISTED).collect(Collectors.joining(", "));
+        return items.size() <= MAX_LISTED ? listed : listed + " and " + (items.size() - MAX_LISTED) + " more";
     }
 
     /** Returns the text, or "none" if it is null or empty. */

@@ -138,10 +138,9 @@ final class NodeChanges {
                     + (nodes.size() == 1 ? " weighs " : " weigh ")
                     + nodes.get(0).weight().toPlainString();
         }
-        List<Node> labeled = nodes.stream()
-                .map(node -> Node.of(node.id() + "=" + node.weight().toPlainString()))
-                .toList();
-        return ChangeText.ids(labeled);
+        return ChangeText.abbreviate(nodes.stream()
+                .map(node -> node.id() + "=" + node.weight().toPlainString())
+                .toList());
     }
 
     /** Describes the weights of the same nodes on the other side. */

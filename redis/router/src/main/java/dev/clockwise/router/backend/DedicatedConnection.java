@@ -52,7 +52,8 @@ public final class DedicatedConnection {
     /** Opens a connection for subscriptions. */
     public static DedicatedConnection forSubscriptions(
             FleetLoop loop, Node node, boolean singleClient, PushListener listener) {
-        NodeConnection connection = loop.openExclusive(node, RedisProtocol.RESP3);
+        NodeConnection connection =
+                loop.openExclusive(node, RedisProtocol.RESP3).asObserver();
         connection.setPushListener(listener);
         return new DedicatedConnection(loop, singleClient ? connection.forClient() : connection);
     }

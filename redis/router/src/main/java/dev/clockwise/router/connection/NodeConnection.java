@@ -107,20 +107,8 @@ public final class NodeConnection {
         return CallClient.over(this::send);
     }
 
-    /**
-     * Registers a listener for push messages. Unless the connection belongs to a mover, its role becomes
-     * {@link ConnectionRole#OBSERVER}, which is exempt from fencing.
-     */
+    /** Registers a listener for push messages. */
     public void setPushListener(PushListener listener) {
-        connector.setPushListener(listener);
-        name.role = name.role == ConnectionRole.MOVER ? ConnectionRole.MOVER : ConnectionRole.OBSERVER;
-    }
-
-    /**
-     * Registers a listener for push messages on a connection that reads keys for clients, and so remains subject to
-     * fencing.
-     */
-    public void setFencedPushListener(PushListener listener) {
         connector.setPushListener(listener);
     }
 

@@ -71,7 +71,7 @@ final class TrackingConnection implements PushListener {
         this.node = node;
         this.validatedAtNanos = loop.nanoTime() - cache.leaseNanos;
         this.connection = loop.openExclusive(node, RedisProtocol.RESP3);
-        connection.setFencedPushListener(this);
+        connection.setPushListener(this);
     }
 
     /** Connects and enables tracking, then notifies the cache of success or failure. */

@@ -85,7 +85,7 @@ final class SentinelLink implements PushListener {
     private NodeConnection ensureConnected() {
         NodeConnection current = connection;
         if (current == null || current.isClosed()) {
-            NodeConnection fresh = open(RedisProtocol.RESP3);
+            NodeConnection fresh = open(RedisProtocol.RESP3).asObserver();
             fresh.setPushListener(this);
             CompletableFuture<?> unused = fresh.client()
                     .execute("PSUBSCRIBE", "*")

@@ -30,7 +30,8 @@ final class Frames {
 
     /**
      * Parses a header of one to four digits, such as {@code $64}, from eight little-endian bytes. Returns
-     * {@code number * 8 + headerLength}, or -1 if the type differs, the number is 0, or the line has another form.
+     * {@link #headerNumber} and {@link #headerBytes} packed into one value to avoid an allocation, or -1 if the type
+     * differs, the number is 0, or the line has another form.
      */
     static int parseShortHeader(long head, char type) {
         if ((byte) head != type || (byte) (head >>> 8) == '0') {
@@ -44,5 +45,15 @@ final class Frames {
             digits++;
         }
         return digits > 0 && (short) rest == LineScanner.CR_LF ? (number << 3) + digits + 3 : -1;
+    }
+
+    /** Returns the element count or string length in a result of {@link #parseShortHeader}. */
+    static int headerNumber(int header) {
+        return header >> 3;
+    }
+
+    /** Returns the length of the header line, including CR LF, in a result of {@link #parseShortHeader}. */
+    static int headerBytes(int header) {
+        return header & 7;
     }
 }

@@ -91,16 +91,16 @@ public final class ReplyReader {
             type = '+';
             return 5;
         }
-        int array = limit - start < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '*');
-        int end = array < 0 ? start : start + (array & 7);
-        for (int remaining = array < 0 ? 1 : array >> 3; remaining > 0; remaining--) {
+        int arrayHeader = limit - start < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '*');
+        int end = arrayHeader < 0 ? start : start + Frames.headerBytes(arrayHeader);
+        for (int remaining = arrayHeader < 0 ? 1 : Frames.headerNumber(arrayHeader); remaining > 0; remaining--) {
             int length = shortBulkLength(in, end, limit - end);
             if (length < 0) {
                 return NONE;
             }
             end += length;
         }
-        type = (byte) (array < 0 ? '$' : '*');
+        type = (byte) (arrayHeader < 0 ? '$' : '*');
         return end - start;
     }
 
@@ -109,7 +109,7 @@ public final class ReplyReader {
             return 5;
         }
         int header = available < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start), '$');
-        int length = (header & 7) + (header >> 3) + 2;
+        int length = Frames.headerBytes(header) + Frames.headerNumber(header) + 2;
         return header < 0 || length > available || in.getShortLE(start + length - 2) != LineScanner.CR_LF
                 ? NONE
                 : length;

@@ -101,16 +101,16 @@ public final class RequestReader {
         int header = available < Long.BYTES || !lineScanner.isAtLineStart() || limits.lineBytes() < Long.BYTES
                 ? -1
                 : Frames.parseShortHeader(in.getLongLE(start), '*');
-        int count = header >> 3;
+        int count = Frames.headerNumber(header);
         if (header < 0 || count > Math.min(limits.arguments(), available / MIN_ARGUMENT_BYTES)) {
             return null;
         }
         int[] offsets = new int[2 * count];
-        int end = header & 7;
+        int end = Frames.headerBytes(header);
         for (int i = 0; i < count; i++) {
             header = available - end < Long.BYTES ? -1 : Frames.parseShortHeader(in.getLongLE(start + end), '$');
-            offsets[2 * i] = end + (header & 7);
-            offsets[2 * i + 1] = offsets[2 * i] + (header >> 3);
+            offsets[2 * i] = end + Frames.headerBytes(header);
+            offsets[2 * i + 1] = offsets[2 * i] + Frames.headerNumber(header);
             end = offsets[2 * i + 1] + 2;
             if (header < 0 || end > available || in.getShortLE(start + end - 2) != LineScanner.CR_LF) {
                 return null;
