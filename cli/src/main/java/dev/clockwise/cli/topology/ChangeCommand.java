@@ -20,7 +20,6 @@ import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.text.Runbook;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -30,9 +29,6 @@ import picocli.CommandLine.Spec;
 
 /** Base class for subcommands that show the plan for a change and then publish a new topology version. */
 abstract class ChangeCommand extends StoreCommand {
-
-    /** Routers that were started with a list of nodes have at most this version, and no store to restore. */
-    private static final long FIRST_VERSION = 1;
 
     private final List<String> notes = new ArrayList<>();
 
@@ -77,7 +73,8 @@ abstract class ChangeCommand extends StoreCommand {
         AddressValidator.requireEmbeddedOnlyInFile(store, target.topology());
         SeenVersions seen =
                 askOption.readSeenVersions(target.revision(), problem -> onNoAnswer(versions, target, problem));
-        ChangeReport report = isBehind(versions, seen) ? restore(versions, target, seen) : change(versions, target);
+        ChangeReport report =
+                StoreRestorer.isBehind(versions, seen) ? restore(versions, target, seen) : change(versions, target);
         try {
             print(report);
         } catch (CliException e) {
@@ -106,12 +103,6 @@ abstract class ChangeCommand extends StoreCommand {
                     + target.name() + ": correct its addresses and passwords, or add --force; nothing was written");
         }
         notes.add("note: " + problem);
-    }
-
-    private static boolean isBehind(StoredVersions versions, SeenVersions seen) {
-        return versions.loadError() == null
-                ? seen.isAheadOf(versions.source())
-                : seen.newest() > versions.lastRecorded().map(Revision::version).orElse(FIRST_VERSION);
     }
 
     private ChangeReport change(StoredVersions versions, NamedTopology target) {
@@ -192,49 +183,15 @@ abstract class ChangeCommand extends StoreCommand {
         }
     }
 
-    /**
-     * Publishes a document unchanged to a store that is behind the servers. No plan is shown, because the store does
-     * not describe where the keys are.
-     */
     private ChangeReport restore(StoredVersions versions, NamedTopology target, SeenVersions seen) {
-        Revision document = target.revision();
-        boolean isEmpty = versions.loadError() != null;
-        seen.requireNewest(target.name(), document);
-        TopologyPublisher.requireValidReplication(document);
-        if (!force
-                && !isEmpty
-                && !askOption
-                        .readSeenVersions(versions.source().current(), problem -> {})
-                        .isAheadOf(versions.source())) {
-            throw new CliException(target.name() + " may belong to another fleet: its servers have seen version "
-                    + seen.newest() + ", but none that " + store
-                    + " lists has; check both names, or add --force; nothing was written");
-        }
-        // A fleet that is restored or cloned as a whole starts with an empty store and restarted servers.
-        if (!force && !seen.confirms(document) && (!isEmpty || seen.isAnyInUse())) {
-            throw new CliException("the servers have seen a newer topology than the store (version " + seen.newest()
-                    + "), and no connected router confirms " + target.name()
-                    + ": add --force only if it is a router's latest copy; nothing was written. "
-                    + StoreBehindException.EXPLANATION);
-        }
-        String command = TopologyPublisher.commandLineForHistory(spec);
-        notes.add("note: the store was behind the servers, so " + target.name()
-                + " was published unchanged"
-                + (seen.confirms(document) ? "" : ", although no router confirms that it is the latest topology"));
-        if (isEmpty) {
-            askOption.requireServable(store, Topology.of(), document.topology(), force, notes::add);
-            printUnlessJson(() -> ShowReport.printTopology(document.topology(), terminal));
-            versions.create(document, command, force, terminal::warn);
-        } else {
-            new TopologyPublisher(store, versions.source(), askOption.credentials())
-                    .propose(
-                            Objects.requireNonNullElse(
-                                    expectedVersion, versions.source().current().version()),
-                            document,
-                            command);
-        }
-        notes.add(TopologyPublisher.appliedMessage(store, document));
-        return new ChangeReport(null, document.version(), notes);
+        StoreRestorer restorer = new StoreRestorer(store, versions, askOption, force, terminal);
+        notes.addAll(restorer.restore(
+                target,
+                seen,
+                expectedVersion,
+                TopologyPublisher.commandLineForHistory(spec),
+                () -> printUnlessJson(() -> ShowReport.printTopology(target.topology(), terminal))));
+        return new ChangeReport(null, target.revision().version(), notes);
     }
 
     private ChangeReport replace(TopologySource source, NamedTopology target) {
