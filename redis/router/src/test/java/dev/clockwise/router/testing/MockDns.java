@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.util.NetUtil;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -35,9 +36,12 @@ public final class MockDns implements AutoCloseable {
     private static final short FLAGS_NXDOMAIN = (short) 0x8583;
     private static final short FLAGS_TRUNCATED = (short) 0x8780;
     private static final short POINTER_TO_QUESTION = (short) 0xc00c;
+    private static final int MAX_BIND_ATTEMPTS = 20;
 
-    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    private final DatagramSocket socket = new DatagramSocket(listener.getLocalSocketAddress());
+    private record Sockets(ServerSocket tcp, DatagramSocket udp) {}
+
+    private final ServerSocket listener;
+    private final DatagramSocket socket;
     private final Map<String, IntFunction<List<String>>> records = new ConcurrentHashMap<>();
     private final AtomicInteger queries = new AtomicInteger();
     private final Path hostsFile;
@@ -49,6 +53,9 @@ public final class MockDns implements AutoCloseable {
     /** Starts the server. Routers resolve each name once per {@code interval}. */
     public MockDns(Path folder, Duration interval) throws IOException {
         hostsFile = Files.writeString(folder.resolve("hosts"), "");
+        Sockets sockets = bindSamePort();
+        listener = sockets.tcp();
+        socket = sockets.udp();
         properties = Map.of(
                 "clockwise.dns.hostsFile", hostsFile.toString(),
                 "clockwise.dns.server", "127.0.0.1:" + socket.getLocalPort(),
@@ -57,6 +64,21 @@ public final class MockDns implements AutoCloseable {
         Thread thread = new Thread(this::serve, "mock-dns");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Binds TCP and UDP to one port. Retries, because a free TCP port may be in use for UDP. */
+    private static Sockets bindSamePort() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            ServerSocket tcp = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+            try {
+                return new Sockets(tcp, new DatagramSocket(tcp.getLocalSocketAddress()));
+            } catch (BindException e) {
+                tcp.close();
+                if (attempt == MAX_BIND_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Sets a name's IPv4 addresses, which rotate with each answer. A name without addresses does not exist. */
