@@ -16,7 +16,7 @@ class MaxPauseTest {
     @Test
     void preflightWarnsOfALimitBelowTheEstimate() throws Exception {
         operator.startNodes(1, 1);
-        fleet.callNode("a", "EVAL for\ti=1,20000\tdo\tredis.call('XADD',KEYS[1],'*','f',i)end 1 events");
+        fleet.server("a").eval("for i = 1, 20000 do redis.call('XADD', KEYS[1], '*', 'f', i) end", "events");
         String move = "move --all-keys --replace a=" + fleet.startNode("b").address() + " --max-pause ";
         assertThat(operator.run(1, move + "150ms").text()).contains("warning (max-pause): the big key events");
         assertThat(operator.run(1, move + "1m").text()).doesNotContain("(max-pause)");

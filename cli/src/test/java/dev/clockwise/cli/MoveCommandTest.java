@@ -173,7 +173,7 @@ class MoveCommandTest {
     @Test
     @Tag("long")
     void bigKeyIsReportedWithItsPause() throws IOException {
-        ask(firstServer, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 big");
+        firstServer.eval("for i = 1, 2100 do redis.call('HSET', KEYS[1], i, i) end", "big");
         assertThat(run(1, "move " + replaceOption).text())
                 .containsPattern("HELD ABOUT\nbig +hash +2,100 .* [0-9]+ ms\n");
     }
@@ -188,7 +188,7 @@ class MoveCommandTest {
     @Test
     @Tag("long")
     void thePlanHasOneForecastWhateverTheLatencyBudget() throws IOException {
-        ask(firstServer, "EVAL for\ti=1,100000\tdo\tredis.call('SET',i,i)end 0");
+        firstServer.eval("for i = 1, 100000 do redis.call('SET', i, i) end");
         for (String budget : List.of("0.001ms", "0.25ms", "0.9ms", "1ms", "500ms")) {
             assertThat(run(1, "move --throttle " + budget + " " + replaceOption)
                             .text()

@@ -23,7 +23,7 @@ final class BootApplication implements AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final int port = FreePorts.take();
-    private final ChildProcess process;
+    private final LoggedProcess process;
 
     /** Starts the jar with additional {@code NAME=VALUE} properties. Call {@link #awaitStarted} next. */
     BootApplication(Path jar, String... properties) throws IOException {
@@ -31,7 +31,7 @@ final class BootApplication implements AutoCloseable {
         for (String property : properties) {
             arguments.add("--" + property);
         }
-        process = ChildProcess.startJava(Objects.requireNonNull(jar.getParent()), arguments);
+        process = LoggedProcess.startJava(Objects.requireNonNull(jar.getParent()), arguments);
     }
 
     void awaitStarted() throws IOException {

@@ -56,7 +56,7 @@ final class MavenProject {
         List<String> command = new ArrayList<>(List.of("nice", "-n", "19", "mvn", "-q", "-B"));
         command.add("-Dmaven.repo.local=" + createLocalRepository());
         command.addAll(List.of(arguments));
-        new ChildProcess(directory, command).awaitSuccess();
+        new LoggedProcess(directory, command).awaitSuccess();
     }
 
     /** Creates a local repository that shares the user's downloads, but not the Clockwise jars that were installed. */

@@ -65,19 +65,19 @@ final class PlainApplication {
                 .toList();
     }
 
-    ChildProcess start(String... arguments) throws IOException {
+    LoggedProcess start(String... arguments) throws IOException {
         return start(List.of("-cp", "target/classes" + File.pathSeparator + libraries), arguments);
     }
 
     /** Starts the application with all libraries on the module path. */
-    ChildProcess startOnModulePath(String... arguments) throws IOException {
+    LoggedProcess startOnModulePath(String... arguments) throws IOException {
         return start(List.of("-p", libraries, "--add-modules=ALL-MODULE-PATH", "-cp", "target/classes"), arguments);
     }
 
-    private ChildProcess start(List<String> options, String... arguments) throws IOException {
+    private LoggedProcess start(List<String> options, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(options);
         command.add(mainClass.getName());
         command.addAll(List.of(arguments));
-        return ChildProcess.startJava(directory, command);
+        return LoggedProcess.startJava(directory, command);
     }
 }

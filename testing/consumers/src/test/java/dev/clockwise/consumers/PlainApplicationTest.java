@@ -147,7 +147,7 @@ class PlainApplicationTest {
                 PlainApplication.build(directory, JedisShardingApplication.class, NO_BOM, JEDIS, dependency(SHADED))));
     }
 
-    private ChildProcess startWithJedisDialect(PlainApplication application) throws IOException {
+    private LoggedProcess startWithJedisDialect(PlainApplication application) throws IOException {
         Files.writeString(Path.of(topology), """
                 clockwise: 1
                 placement: { dialect: jedis3 }
@@ -165,7 +165,7 @@ class PlainApplicationTest {
     }
 
     /** Asserts that the application writes and reads its keys on all nodes. Then deletes them, and returns the output. */
-    private String assertShardsKeys(ChildProcess application) throws IOException, InterruptedException {
+    private String assertShardsKeys(LoggedProcess application) throws IOException, InterruptedException {
         String output = application.awaitSuccess();
         assertThat(output).contains("read 100 keys");
         assertThat(nodes.keyCounts()).allMatch(count -> count > 0 && count < 100);

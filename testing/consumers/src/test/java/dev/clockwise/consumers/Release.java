@@ -24,7 +24,7 @@ final class Release {
     static void runClockwise(Path directory, String... arguments) throws IOException, InterruptedException {
         List<String> jar =
                 List.of("-jar", CHECKOUT.resolve("cli/target/clockwise.jar").toString());
-        ChildProcess.startJava(
+        LoggedProcess.startJava(
                         directory,
                         Stream.concat(jar.stream(), Stream.of(arguments)).toList())
                 .awaitSuccess();

@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
  * A loopback TCP relay that delays each direction by half a round trip. It buffers without limit, so throughput does
  * not depend on the delay. The TCP handshake is not delayed, and a half-close closes both directions.
  *
+ * <p>Measurements use this relay. {@link NetworkFault#slow} delays each chunk in turn, which also limits throughput.
+ *
  * <p>One thread reads and a timer thread writes, because a selector can only wait for whole milliseconds.
  */
 public final class DelayRelay {

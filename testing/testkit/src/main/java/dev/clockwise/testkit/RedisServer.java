@@ -1,5 +1,7 @@
 package dev.clockwise.testkit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.local.RedisBinary;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A real Redis server for a test: a {@link LocalRedis} that may also be a Redis Cluster node.
@@ -102,9 +105,22 @@ public final class RedisServer implements AutoCloseable {
 
     /** Sends a space-separated command, and returns the raw reply once the server has closed the connection used. */
     public String call(String line) {
+        return exchange(List.of(line.split(" ", -1)));
+    }
+
+    /** Runs a Lua script with the given keys, and returns the raw reply as {@link #call} does. */
+    public String eval(String script, String... keys) {
+        return exchange(Stream.concat(Stream.of("EVAL", script, String.valueOf(keys.length)), Stream.of(keys))
+                .toList());
+    }
+
+    private String exchange(List<String> arguments) {
+        byte[][] encoded = arguments.stream()
+                .map(argument -> argument.getBytes(ISO_8859_1))
+                .toArray(byte[][]::new);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port());
                 TestClient client = new TestClient(socket)) {
-            String reply = client.call(line);
+            String reply = new String(client.call(encoded), ISO_8859_1);
             socket.shutdownOutput();
             client.isClosed();
             return reply;

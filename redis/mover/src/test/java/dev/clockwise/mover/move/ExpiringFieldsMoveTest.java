@@ -55,7 +55,11 @@ class ExpiringFieldsMoveTest {
     private final Random random = new Random(1);
 
     @ParameterizedTest
-    @CsvSource({"redis,-monitor,true,1,20000,18", "valkey,+monitor,true,1,20000,18"})
+    @CsvSource(useHeadersInDisplayName = true, delimiter = '|', textBlock = """
+            product | acl      | writes | hashes | fields | intervalMillis
+            redis   | -monitor | true   | 1      | 20000  | 18
+            valkey  | +monitor | true   | 1      | 20000  | 18
+            """)
     void fieldsAndExpiriesSurviveAMove(
             String product,
             String acl,
@@ -99,15 +103,16 @@ class ExpiringFieldsMoveTest {
 
     @Tag("exhaustive")
     @ParameterizedTest
-    @CsvSource({
-        "+monitor,false,1,100000,18",
-        "+monitor,true,1,100000,18",
-        "-monitor,false,1,100000,18",
-        "-monitor,true,1,100000,18",
-        "+monitor,true,30,3000,18",
-        "-monitor,true,30,3000,18",
-        "+monitor,true,10000,3,100"
-    })
+    @CsvSource(useHeadersInDisplayName = true, delimiter = '|', textBlock = """
+            acl      | writes | hashes | fields | intervalMillis
+            +monitor | false  | 1      | 100000 | 18
+            +monitor | true   | 1      | 100000 | 18
+            -monitor | false  | 1      | 100000 | 18
+            -monitor | true   | 1      | 100000 | 18
+            +monitor | true   | 30     | 3000   | 18
+            -monitor | true   | 30     | 3000   | 18
+            +monitor | true   | 10000  | 3      | 100
+            """)
     void fieldsAndExpiriesSurviveALargeMove(
             String acl, boolean writes, int hashes, int fields, int intervalMillis, @TempDir Path folder)
             throws IOException, InterruptedException {

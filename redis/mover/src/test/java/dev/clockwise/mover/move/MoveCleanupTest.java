@@ -149,7 +149,7 @@ class MoveCleanupTest extends MoveFixture {
 
     @Test
     void preflightOnlySamplesIfNoKeysWereLeftBehind() {
-        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('SET',i,i)end 0");
+        fleet.server(a.id()).eval("for i = 1, 10000 do redis.call('SET', i, i) end");
         Topology modulo = twoNodes.withRule(ModuloRule.NATIVE);
         assertOutcome(Status.MOVED, move(modulo));
         assertThat(preflightOfMoveTo(twoNodes).exact())
@@ -348,7 +348,7 @@ class MoveCleanupTest extends MoveFixture {
     @Test
     void sourceDisconnectAtCutoverDoesNotMarkOriginalsAsKept() {
         String big = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + big);
+        fleet.server(a.id()).eval("for i = 1, 2100 do redis.call('HSET', KEYS[1], i, i) end", big);
         faults.put(Step.SWITCH, mover -> call(a, "CLIENT KILL TYPE normal"));
         MoveOutcome outcome = move(threeNodes);
         assertThat(outcome.status()).isEqualTo(Status.MOVED);

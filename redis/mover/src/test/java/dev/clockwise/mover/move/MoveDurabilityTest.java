@@ -42,7 +42,7 @@ class MoveDurabilityTest extends MoveFixture {
     void bigKeyCopiedInTheHoldIsSavedBeforeItsOriginalIsDeleted() throws IOException {
         useSnapshots();
         String bigKey = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,2100\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        fleet.server(a.id()).eval("for i = 1, 2100 do redis.call('HSET', KEYS[1], i, i) end", bigKey);
         faults.put(Step.SEAL, mover -> call(a, "HSET " + bigKey + " late 1"));
         faults.put(Step.REMOVE, mover -> assertSaved(c));
         assertOutcome(Status.MOVED, move(threeNodes));

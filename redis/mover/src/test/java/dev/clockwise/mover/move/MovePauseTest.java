@@ -34,7 +34,7 @@ class MovePauseTest extends MoveFixture {
         call(a, "ACL SETUSER default -monitor");
         call(c, "ACL SETUSER default -monitor");
         String bigKey = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        fleet.server(a.id()).eval("for i = 1, 50000 do redis.call('HSET', KEYS[1], i, i) end", bigKey);
         Consumer<Mover> change = mover -> call(a, "HINCRBY " + bigKey + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         faults.put(Step.PAUSE, mover -> assertThat(bigKeys).containsExactly(bigKey));
@@ -55,7 +55,7 @@ class MovePauseTest extends MoveFixture {
         maxPause = Optional.ofNullable(limitMillis).map(Duration::ofMillis);
         routerTimeout = limitMillis == null ? Duration.ofSeconds(1) : Waits.TIMEOUT;
         String bigKey = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,10000\tdo\tredis.call('RPUSH',KEYS[1],i)end 1 " + bigKey);
+        fleet.server(a.id()).eval("for i = 1, 10000 do redis.call('RPUSH', KEYS[1], i) end", bigKey);
         Consumer<Mover> stall = mover -> {
             call(
                     a,
@@ -128,7 +128,7 @@ class MovePauseTest extends MoveFixture {
     @Test
     void aBigHashThatKeepsChangingIsNotPaused() {
         String bigKey = unusedMovingKey(a, c);
-        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        fleet.server(a.id()).eval("for i = 1, 50000 do redis.call('HSET', KEYS[1], i, i) end", bigKey);
         Consumer<Mover> change = mover -> call(a, "HINCRBY " + bigKey + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         assertThat(assertOutcome(Status.MOVED, move(threeNodes)).notes()).noneMatch(note -> note.contains("will wait"));
@@ -146,7 +146,7 @@ class MovePauseTest extends MoveFixture {
         call(a, "ACL SETUSER default -monitor");
         String bigKey = unusedMovingKey(a, c);
         String smallKey = unusedMovingKey(b, c);
-        call(a, "EVAL for\ti=1,50000\tdo\tredis.call('HSET',KEYS[1],i,i)end 1 " + bigKey);
+        fleet.server(a.id()).eval("for i = 1, 50000 do redis.call('HSET', KEYS[1], i, i) end", bigKey);
         Consumer<Mover> change = mover -> call(a, "HINCRBY " + bigKey + " late 1");
         faults.put(Step.SEAL, change.andThen(mover -> faults.put(Step.SEAL, change)));
         AtomicReference<Revision> afterPause = new AtomicReference<>();

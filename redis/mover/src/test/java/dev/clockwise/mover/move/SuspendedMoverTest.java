@@ -31,7 +31,7 @@ class SuspendedMoverTest extends OnTwoServers {
     void suspendedMoverLosesItsTrackingConnectionAndRestarts(String policy) throws Exception {
         first.call("CONFIG SET maxmemory 16mb");
         first.call("CONFIG SET maxmemory-policy " + policy);
-        first.call("EVAL for\ti=1,20000\tdo\tredis.call('SET',i,string.rep('v',400))end 0");
+        first.ask("EVAL", "for i = 1, 20000 do redis.call('SET', i, string.rep('v', 400)) end", "0");
         router = fleet.startRouter(firstPort);
         TestClient client = client();
         try (TopologySource source = TopologySource.open(fleet.topologyFile());
@@ -66,7 +66,7 @@ class SuspendedMoverTest extends OnTwoServers {
     @Test
     void suspendedMoverLosesItsMonitorConnectionAndCopiesInFull() throws Exception {
         first.call("CONFIG SET maxmemory 16mb");
-        first.call("EVAL for\ti=1,20000\tdo\tredis.call('HSET','big',i,i)end 0");
+        first.ask("EVAL", "for i = 1, 20000 do redis.call('HSET', 'big', i, i) end", "0");
         router = fleet.startRouter(firstPort);
         TestClient client = client();
         try (TopologySource source = TopologySource.open(fleet.topologyFile());

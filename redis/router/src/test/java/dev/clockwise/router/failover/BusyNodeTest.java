@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class BusyNodeTest extends OnTwoServers {
 
-    /** Uses tabs because the test client splits arguments at spaces. */
-    private static final String ENDLESS_SCRIPT = "while\ttrue\tdo\tend";
+    private static final String ENDLESS_SCRIPT = "while true do end";
 
     private final List<NodeState> states = new CopyOnWriteArrayList<>();
 
@@ -49,11 +48,11 @@ class BusyNodeTest extends OnTwoServers {
     private void startEndlessScript(String kind, TestClient caller) throws IOException {
         assumeTrue(serversKnow(kind), "Redis 6.2 has no functions");
         if (kind.equals("FUNCTION")) {
-            String library = "#!lua\tname=endless\nredis.register_function('f',function()" + ENDLESS_SCRIPT + "\tend)";
-            assertThat(caller.call("FUNCTION LOAD " + library)).contains("endless");
+            String library = "#!lua name=endless\nredis.register_function('f',function() " + ENDLESS_SCRIPT + " end)";
+            assertThat(caller.ask("FUNCTION", "LOAD", library)).contains("endless");
             send(caller, "FCALL f 1 " + keyOf("a"));
         } else {
-            send(caller, "EVAL " + ENDLESS_SCRIPT + " 1 " + keyOf("a"));
+            caller.send("EVAL", ENDLESS_SCRIPT, "1", keyOf("a"));
         }
         eventually(() -> assertThat(first.call("PING")).startsWith("-BUSY"));
     }

@@ -20,8 +20,8 @@ final class SoakClient implements AutoCloseable {
         HALF_CLOSER,
         GARBAGE,
         ON_DYING_NODE,
-        HOARDER,
-        GLUTTON
+        INCOMPLETE_REQUEST,
+        OVERSIZED_REPLY
     }
 
     private static final String OK = "+OK\r\n";
@@ -81,11 +81,11 @@ final class SoakClient implements AutoCloseable {
                         .get((int) (turns % 4)));
             }
             case ON_DYING_NODE -> sendToFailingNode(key + turns);
-            case HOARDER -> {
+            case INCOMPLETE_REQUEST -> {
                 reconnect();
                 client.send(HALF_SENT);
             }
-            case GLUTTON -> {
+            case OVERSIZED_REPLY -> {
                 client.send("SET", key, LARGE);
                 send("MGET" + (" " + key).repeat(800) + "\r\n");
             }
@@ -132,8 +132,8 @@ final class SoakClient implements AutoCloseable {
                 assertThat(client.isClosed()).isTrue();
             }
             case ON_DYING_NODE -> checkFailingNodeReplies(key + turns, partner);
-            case HOARDER -> {} // this client never completes its request
-            case GLUTTON -> {
+            case INCOMPLETE_REQUEST -> {} // this client never completes its request
+            case OVERSIZED_REPLY -> {
                 expect(OK);
                 assertThat(read()).startsWith("-TOOLARGE ");
             }

@@ -73,14 +73,21 @@ class SoakTest {
         }
     }
 
+    private static Kind kindOf(int client) {
+        if (client == 2) {
+            return Kind.OVERSIZED_REPLY;
+        }
+        return switch (client % 100) {
+            case 0 -> Kind.INCOMPLETE_REQUEST;
+            case 1 -> Kind.SLOW_READER;
+            default -> COMMON_KINDS.get(client % COMMON_KINDS.size());
+        };
+    }
+
     private void soak(SmallRouter router, ExecutorService threads) throws Exception {
         Placement placement = Placement.of(nextTopology(4));
         for (int i = 0; i < CLIENTS; i++) {
-            Kind kind = i == 2
-                    ? Kind.GLUTTON
-                    : i % 100 == 0
-                            ? Kind.HOARDER
-                            : i % 100 == 1 ? Kind.SLOW_READER : COMMON_KINDS.get(i % COMMON_KINDS.size());
+            Kind kind = kindOf(i);
             clients.add(new SoakClient(
                     kind,
                     router.port(),

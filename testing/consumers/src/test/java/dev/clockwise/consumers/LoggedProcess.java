@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A process whose output goes to a file in its working directory. */
-final class ChildProcess implements AutoCloseable {
+final class LoggedProcess implements AutoCloseable {
 
     private final Path log;
     private final Process process;
 
-    ChildProcess(Path directory, List<String> command) throws IOException {
+    LoggedProcess(Path directory, List<String> command) throws IOException {
         log = Files.createTempFile(directory, "output", ".log");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -26,13 +26,13 @@ final class ChildProcess implements AutoCloseable {
     }
 
     /** Starts a JVM with options for a short run. */
-    static ChildProcess startJava(Path directory, List<String> arguments) throws IOException {
+    static LoggedProcess startJava(Path directory, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(Release.property("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC"));
         command.addAll(arguments);
-        return new ChildProcess(directory, command);
+        return new LoggedProcess(directory, command);
     }
 
     /** Returns the output so far. */
