@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a store that is behind its servers, because it was wiped or restored from a backup. No plan is shown, because
- * such a store does not describe where the keys are.
+ * Restores a store that is behind its servers, because it was wiped or restored from a backup. No plan is shown,
+ * because such a store does not describe where the keys are.
  */
 final class StoreRestorer {
 

@@ -12,8 +12,8 @@ public final class Durations {
     private Durations() {}
 
     /**
-     * Parses up to nine digits followed by the unit {@code ms}, {@code s}, {@code m} or {@code h}. The result is empty if
-     * the text has another form, or if the duration is less than {@code min} or greater than {@code max}.
+     * Parses up to nine digits followed by the unit {@code ms}, {@code s}, {@code m} or {@code h}. The result is empty
+     * if the text has another form, or if the duration is less than {@code min} or greater than {@code max}.
      */
     public static Optional<Duration> parse(String text, Duration min, Duration max) {
         Matcher time = DURATION.matcher(text);

@@ -102,7 +102,7 @@ public final class NodeConnection {
         return handshake == null ? Handshake.UNKNOWN_RUN_ID : handshake.runId();
     }
 
-    /** Returns a client for use in this connection's event loop. Its results fail with {@link NodeClient.CommandFailure}. */
+    /** Returns a client for this connection's event loop. Results fail with {@link NodeClient.CommandFailure}. */
     public NodeClient client() {
         return CallClient.over(this::send);
     }

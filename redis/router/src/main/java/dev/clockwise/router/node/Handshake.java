@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The handshake of a new channel to a node, as its final {@link Step} sees it. The step inspects the server, and accepts
- * or rejects the channel. Confined to one event loop.
+ * The handshake of a new channel to a node, as its final {@link Step} sees it. The step inspects the server, and
+ * accepts or rejects the channel. Confined to one event loop.
  *
  * @hidden internal
  */

@@ -10,8 +10,8 @@
  *       and how to authenticate.
  *   <li>{@code Environment} provides the clock and the network.
  *   <li>{@code NodeClient} sends Clockwise's own commands.
- *   <li>{@code Handshake} lets other packages check a new channel according to its {@code ConnectionRole}, and reject it
- *       with a {@code DisconnectReason}.
+ *   <li>{@code Handshake} lets other packages check a new channel according to its {@code ConnectionRole}, and reject
+ *       it with a {@code DisconnectReason}.
  * </ul>
  *
  * <p>Released signatures name {@code NodeCredentials}, {@code NodeMeter}, {@code Endpoint}, {@code Environment} and
