@@ -5,7 +5,7 @@ import dev.clockwise.mover.throttle.BatchSizer;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.batch.ParallelScan;
-import dev.clockwise.router.connection.NodeClient;
+import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.PackedStrings;
