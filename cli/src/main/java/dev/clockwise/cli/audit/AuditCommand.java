@@ -19,7 +19,6 @@ import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.history.KeyStatus;
 import dev.clockwise.mover.history.MoveHistory;
-import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.history.Originals;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.document.DocumentException;
@@ -211,7 +210,7 @@ public final class AuditCommand extends ReportCommand {
         Revision current = report.revision();
         boolean kept = new MoveHistory(location.readHistory())
                 .lastCutover()
-                .filter(move -> MoveRecord.equalIgnoringEpoch(move.after(), current.topology()))
+                .filter(move -> move.after().equalsIgnoringEpoch(current.topology()))
                 .map(move -> Originals.read(move, move.after().nodes(), current, credentials::applyTo))
                 .filter(originals -> originals.anyIs(KeyStatus.ONLY_COPIES))
                 .isPresent();

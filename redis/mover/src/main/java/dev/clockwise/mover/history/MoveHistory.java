@@ -82,7 +82,7 @@ public final class MoveHistory {
     }
 
     public static boolean isStableAt(Revision revision, Topology topology) {
-        return revision.next().isEmpty() && MoveRecord.equalIgnoringEpoch(revision.topology(), topology);
+        return revision.next().isEmpty() && revision.topology().equalsIgnoringEpoch(topology);
     }
 
     /** Returns the revisions under which the copy that is unfinished at a version may have been claimed. */

@@ -53,15 +53,11 @@ public record MoveRecord(long firstVersion, Revision last, boolean cutOver, Stri
                 resolved = resolved.with(node.withAddress(address));
             }
         }
-        return equalIgnoringEpoch(resolved, after());
+        return resolved.equalsIgnoringEpoch(after());
     }
 
     /** Returns the topology that reverses the move, including its change of the replication factor. */
     public Topology reverseTopology() {
         return last.nextStoredReplicas() > 1 ? before().withReplicas(last.storedReplicas()) : before();
-    }
-
-    public static boolean equalIgnoringEpoch(Topology a, Topology b) {
-        return a.equalsIgnoringEpoch(b);
     }
 }

@@ -67,15 +67,15 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
         Optional<MoveRecord> found = new MoveHistory(source.history()).lastCutover();
         // A user who means to cancel the current move must not reverse the previous one by mistake.
         if (current.next().isPresent()
-                && found.filter(last -> MoveRecord.equalIgnoringEpoch(
-                                last.reverseTopology(), current.next().get()))
+                && found.filter(last -> last.reverseTopology()
+                                .equalsIgnoringEpoch(current.next().get()))
                         .isEmpty()) {
             throw refusal("a move is in progress (version " + current.version() + " is "
                     + current.state().word() + ") and has not reached cutover: stop it with --cancel");
         }
         MoveRecord last = found.orElseThrow(() ->
                 refusal("the history of " + source.name() + " has no move to reverse: specify the change explicitly"));
-        if (!MoveRecord.equalIgnoringEpoch(last.after(), current.topology())) {
+        if (!last.after().equalsIgnoringEpoch(current.topology())) {
             throw refusal("the topology has changed since the last move, and --reverse would also undo that"
                     + " change: see clockwise topology history, and specify the change explicitly");
         }
@@ -89,7 +89,7 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
 
     /** Returns whether the target topology is already active, so that only cleanup can remain. */
     public boolean isCleanupOnly() {
-        return MoveRecord.equalIgnoringEpoch(current.topology(), after) && !enablesReplication();
+        return current.topology().equalsIgnoringEpoch(after) && !enablesReplication();
     }
 
     private boolean enablesReplication() {
@@ -120,8 +120,7 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
     public List<PreflightFinding> checkDocument(String name, long version) {
         boolean stale = version <= current.version()
                 && source.history(version - 1, current.version()).stream()
-                        .anyMatch(entry ->
-                                !MoveRecord.equalIgnoringEpoch(entry.revision().topology(), current.topology()));
+                        .anyMatch(entry -> !entry.revision().topology().equalsIgnoringEpoch(current.topology()));
         String text = name + " has version " + version
                 + " and may undo a newer change: review the plan, then set its version to " + (current.version() + 1);
         return stale ? List.of(new PreflightFinding(PreflightFinding.Level.RISK, "old-document", text)) : List.of();

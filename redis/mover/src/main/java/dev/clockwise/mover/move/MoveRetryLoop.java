@@ -3,7 +3,6 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.resharding.ClusterReference;
@@ -117,7 +116,7 @@ final class MoveRetryLoop {
     }
 
     private boolean hasOriginalOwners(Revision current) {
-        return MoveRecord.equalIgnoringEpoch(current.topology(), before)
+        return current.topology().equalsIgnoringEpoch(before)
                 && current.storedReplicas() == moving.reversed().copiesAfter();
     }
 
@@ -136,7 +135,7 @@ final class MoveRetryLoop {
      */
     private String leftoverCopiesHint(Revision current) {
         if (!job.stats().hasModifiedServers()
-                || MoveRecord.equalIgnoringEpoch(current.next().orElse(current.topology()), after)) {
+                || current.next().orElse(current.topology()).equalsIgnoringEpoch(after)) {
             return "";
         }
         if (ClusterReference.isCluster(after)) {

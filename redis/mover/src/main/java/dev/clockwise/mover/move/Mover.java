@@ -3,7 +3,6 @@ package dev.clockwise.mover.move;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
-import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.LeftoverRemover.DeletionScope;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.ClusterChecks;
@@ -81,8 +80,8 @@ public final class Mover implements AutoCloseable {
     private MoveOutcome move(Topology before, Topology after, boolean enableReplication) {
         Topology withNewCount = before.withDatabases(after.databases());
         if (withNewCount.equals(before)
-                || MoveRecord.equalIgnoringEpoch(withNewCount, after)
-                || MoveRecord.equalIgnoringEpoch(source.current().topology(), after)) {
+                || withNewCount.equalsIgnoringEpoch(after)
+                || source.current().topology().equalsIgnoringEpoch(after)) {
             return moveInOneStep(before, after, enableReplication);
         }
         MoveOutcome first = moveInOneStep(before, withNewCount, false);
@@ -105,12 +104,11 @@ public final class Mover implements AutoCloseable {
                 StrayKeyRemoval.requireNoClientReplicas(after);
             }
             MovingKeys moving = owners.withCopies(current.storedReplicas(), after.replicas());
-            if (MoveRecord.equalIgnoringEpoch(current.topology(), after)
-                    && current.storedReplicas() == after.replicas()) {
+            if (current.topology().equalsIgnoringEpoch(after) && current.storedReplicas() == after.replicas()) {
                 return outcome(
                         job, Status.MOVED, Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after)));
             }
-            if (!MoveRecord.equalIgnoringEpoch(current.topology(), before)) {
+            if (!current.topology().equalsIgnoringEpoch(before)) {
                 return outcome(
                         job,
                         Status.FAILED,
@@ -121,9 +119,7 @@ public final class Mover implements AutoCloseable {
             if (unsupported.isPresent()) {
                 return outcome(job, Status.FAILED, unsupported.get().text() + "; nothing was changed");
             }
-            if (current.next()
-                    .filter(next -> MoveRecord.equalIgnoringEpoch(next, after))
-                    .isEmpty()) {
+            if (current.next().filter(next -> next.equalsIgnoringEpoch(after)).isEmpty()) {
                 Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after))
                         .ifPresent(error -> job.stats().reportNotice("cleanup of the previous move: " + error));
             }
@@ -186,7 +182,7 @@ public final class Mover implements AutoCloseable {
         return run(job -> {
             Revision current = job.publisher().read();
             if (initialRevision.next().isPresent()
-                    && !MoveRecord.equalIgnoringEpoch(current.topology(), initialRevision.topology())) {
+                    && !current.topology().equalsIgnoringEpoch(initialRevision.topology())) {
                 return outcome(
                         job,
                         Status.OVERTAKEN,
