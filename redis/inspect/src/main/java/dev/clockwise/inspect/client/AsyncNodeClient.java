@@ -92,7 +92,11 @@ public final class AsyncNodeClient implements NodeClient {
                 .toList();
     }
 
-    /** Sends commands as one call with one timeout, which is much cheaper than {@link #sendAll}. The result includes error replies. Not for scripts or tracking clients. */
+    /**
+     * Sends commands as one call with one timeout, which is much cheaper than {@link #sendAll}. The result includes
+     * error replies. Its arrays of strings are {@code PackedStrings}, which retain all replies. Not for scripts or
+     * tracking clients.
+     */
     public CompletableFuture<List<Value>> pipeline(List<byte[][]> commands) {
         return commands.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())

@@ -109,7 +109,6 @@ public final class Copier implements AutoCloseable {
             Throttle throttle,
             long memoryBytes) {
         this.clientFactory = clientFactory;
-
         this.throttle = throttle;
         this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         long memoryPerSet = memoryBytes / 2 / Math.max(1, sources.size());

@@ -208,24 +208,33 @@ final class CopySource {
         ledger.record(snapshots, names);
         List<CompletableFuture<?>> writes = new ArrayList<>();
         shared.locator().forEachTarget(names, (address, indexes) -> {
-            CopyTarget target = targetAt(address, snapshots.get(indexes[0]).key());
-            List<KeySnapshot> small = new ArrayList<>(indexes.length);
+            List<KeySnapshot> group = new ArrayList<>(indexes.length);
             for (int index : indexes) {
-                KeySnapshot snapshot = snapshots.get(index);
-                track(snapshot);
-                if (snapshot.bigKeyDetails() != null) {
-                    bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
-                    continue;
-                }
+                group.add(snapshots.get(index));
+            }
+            writes.add(storeAt(targetAt(address, group.get(0).key()), group, readByElements));
+        });
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> storeAt(CopyTarget target, List<KeySnapshot> snapshots, boolean readByElements) {
+        List<KeySnapshot> small = new ArrayList<>(snapshots.size());
+        List<Key> shrunk = new ArrayList<>();
+        for (KeySnapshot snapshot : snapshots) {
+            track(snapshot);
+            if (snapshot.bigKeyDetails() != null) {
+                bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
+            } else {
                 if (bigKeys.remove(snapshot.key())) {
-                    // Overwriting a big value would block the target, whereas UNLINK frees it in the background.
-                    writes.add(connectionTo(target).execute("UNLINK", snapshot.key()));
+                    shrunk.add(snapshot.key());
                 }
                 small.add(snapshot);
             }
-            writes.add(writeSmall(target, small, readByElements));
-        });
-        return concurrently(writes, write -> write);
+        }
+        // Overwriting a big value would block the target, so UNLINK first frees it in the background.
+        return CompletableFuture.allOf(
+                concurrently(shrunk, key -> connectionTo(target).execute("UNLINK", key)),
+                small.isEmpty() ? done() : writeSmall(target, small, readByElements));
     }
 
     private void track(KeySnapshot snapshot) {

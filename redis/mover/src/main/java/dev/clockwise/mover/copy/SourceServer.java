@@ -54,8 +54,7 @@ final class SourceServer {
      * the owner has the current value.
      */
     boolean isMovingOut(byte[] key) {
-        return !shared.moving().toServer(key).equals(address)
-                && shared.moving().fromServer(key).equals(address);
+        return shared.moving().leaves(key, address);
     }
 
     /** Returns the keys of a page that are {@linkplain #isMovingOut moving out}. */

@@ -17,6 +17,7 @@ import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,9 @@ public final class KeyDeleter {
     private static final int MICROS_PER_KEY = 2;
     private static final byte[] UNLINK = RespConversions.toArgument("UNLINK");
 
+    private final NodeClientFactory clientFactory;
     private final CopyConnection server;
+    private final KeyScanner scan;
     private final BatchScheduler scheduler;
     private final BatchSizer batchSizer;
     private final CopyRateLimiter rateLimiter;
@@ -35,14 +38,22 @@ public final class KeyDeleter {
     private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
     private long removed;
 
-    private KeyDeleter(
+    /**
+     * Creates a deleter for one run.
+     *
+     * @param selector returns the keys of a page that are to be deleted
+     * @param progress called with 0 before each batch and with the number of deleted keys after it; may throw to abort
+     */
+    public KeyDeleter(
             NodeClientFactory clientFactory,
             AsyncNodeClient client,
             UnaryOperator<PackedStrings> selector,
             Throttle throttle,
             LongConsumer progress) {
+        this.clientFactory = clientFactory;
         this.server = new CopyConnection(client, new AbortSignal());
         this.scheduler = BatchSizer.newScheduler(clientFactory, throttle);
+        this.scan = new KeyScanner(server, scheduler, throttle);
         this.batchSizer = new BatchSizer(server, throttle);
         this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         this.selector = selector;
@@ -50,43 +61,29 @@ public final class KeyDeleter {
     }
 
     /**
-     * Scans the server, deletes the matching keys, and returns their number.
+     * Scans the server, deletes the selected keys, and returns their number.
      *
-     * @param selector returns the keys of a page that are to be deleted
-     * @param progress called with 0 before each batch and with the number of deleted keys after it; may throw to abort
+     * @param mayContinue checked before each batch; the run ends early if it is false
      */
-    public static CompletableFuture<Long> remove(
-            NodeClientFactory clientFactory,
-            AsyncNodeClient client,
-            UnaryOperator<PackedStrings> selector,
-            Throttle throttle,
-            LongConsumer progress) {
-        KeyDeleter deleter = new KeyDeleter(clientFactory, client, selector, throttle, progress);
-        KeyScanner scan = new KeyScanner(deleter.server, deleter.scheduler, throttle);
-        return clientFactory.runOnEventLoop(() -> deleter.run(() ->
-                deleter.hasFullBatch() || !scan.hasMore() ? deleter.startBatch() : scan.startPage(deleter::offer)));
+    public CompletableFuture<Long> deleteScanned(BooleanSupplier mayContinue) {
+        return run(mayContinue, () -> hasFullBatch() || !scan.hasMore() ? startBatch() : scan.startPage(this::offer));
     }
 
-    /** Deletes the matching keys among the given ones, without a scan. */
-    public static CompletableFuture<Long> remove(
-            NodeClientFactory clientFactory,
-            AsyncNodeClient client,
-            Iterable<PackedStrings> keys,
-            UnaryOperator<PackedStrings> selector,
-            Throttle throttle,
-            LongConsumer progress) {
-        KeyDeleter deleter = new KeyDeleter(clientFactory, client, selector, throttle, progress);
-        Iterator<PackedStrings> remaining = keys.iterator();
-        return clientFactory.runOnEventLoop(() -> deleter.run(() -> {
-            while (remaining.hasNext() && !deleter.hasFullBatch()) {
-                deleter.offer(remaining.next());
+    /** Like {@link #deleteScanned}, but selects among the given keys, without a scan. */
+    public CompletableFuture<Long> deleteAmong(Iterable<PackedStrings> pages, BooleanSupplier mayContinue) {
+        Iterator<PackedStrings> remaining = pages.iterator();
+        return run(mayContinue, () -> {
+            while (remaining.hasNext() && !hasFullBatch()) {
+                offer(remaining.next());
             }
-            return deleter.startBatch();
-        }));
+            return startBatch();
+        });
     }
 
-    private CompletableFuture<Long> run(BatchScheduler.Batches batches) {
-        return scheduler.run(batches).thenApply(ignored -> removed);
+    private CompletableFuture<Long> run(BooleanSupplier mayContinue, BatchScheduler.Batches batches) {
+        return clientFactory.runOnEventLoop(() -> scheduler
+                .run(() -> mayContinue.getAsBoolean() ? batches.startNext() : null)
+                .thenApply(ignored -> removed));
     }
 
     private void offer(PackedStrings keys) {

@@ -5,8 +5,8 @@ import dev.clockwise.wire.resp.PackedStrings;
 import java.util.function.BiConsumer;
 
 /**
- * Answers the questions of {@link MovingKeys} for a batch of keys, without copying their names. Most scanned keys stay
- * where they are, so each of them gets only one lookup. Not thread-safe.
+ * Answers the questions of {@link MovingKeys} for a batch of keys. Most scanned keys stay where they
+ * are, so each of them gets only one lookup. Only {@link #leaving} supports replicated moves. Not thread-safe.
  */
 public final class KeyLocator {
     private final MovingKeys moving;

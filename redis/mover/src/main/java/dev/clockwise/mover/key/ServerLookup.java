@@ -37,8 +37,10 @@ final class ServerLookup {
     ServerLookup(Placement placement, Function<byte[], String> serverOfKey) {
         this.placement = placement;
         this.serverOfKey = serverOfKey;
-        this.usesPositions = placement.hasPositions()
-                && placement.equals(placement.fullySharded())
+        // The owner of an unsharded key does not depend on its position.
+        boolean shardsAllKeys = placement.topology().sharding().isEmpty();
+        this.usesPositions = shardsAllKeys
+                && placement.hasPositions()
                 && placement.keyHash().space().isNarrow();
         this.serverIdsByOwner = new int[placement.nodes().size() + 1];
         Arrays.fill(serverIdsByOwner, UNKNOWN);

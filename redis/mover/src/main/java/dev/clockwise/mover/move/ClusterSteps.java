@@ -18,7 +18,6 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.RespConversions;
-import dev.clockwise.wire.resp.PackedStrings;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.List;
@@ -192,12 +191,13 @@ final class ClusterSteps {
         long deleted = waiter
                 .awaitAll(
                         servers.targets(),
-                        primary -> KeyDeleter.remove(
-                                servers.clientFactory(),
-                                primary,
-                                keys -> job.publisher().isCurrent(revision) ? keys : PackedStrings.EMPTY,
-                                job.options().throttle(),
-                                batch -> {}))
+                        primary -> new KeyDeleter(
+                                        servers.clientFactory(),
+                                        primary,
+                                        page -> page,
+                                        job.options().throttle(),
+                                        batch -> {})
+                                .deleteScanned(() -> job.publisher().isCurrent(revision)))
                 .stream()
                 .mapToLong(Long::longValue)
                 .sum();

@@ -10,7 +10,6 @@ import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.key.KeyDeleter;
 import dev.clockwise.mover.key.KeyLocator;
 import dev.clockwise.mover.server.Participants;
-import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.MarkWriter;
@@ -19,7 +18,6 @@ import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.RespConversions;
-import dev.clockwise.wire.resp.PackedStrings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +26,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 
 /**
  * One connection to each server of a move. The connections are opened at the start and kept open, because they cannot
@@ -158,7 +156,7 @@ final class MoveConnections implements AutoCloseable {
      *
      * @param revision deletion stops as soon as a newer revision is seen
      * @param beforeDatabase runs in the mover's thread before each database; may throw to abort
-     * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter#remove}
+     * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter}
      */
     void deleteLeavingKeys(
             List<AsyncNodeClient> subset,
@@ -175,12 +173,16 @@ final class MoveConnections implements AutoCloseable {
                         database == serverClient.database() ? serverClient : clientFactory.newClient(node, database);
                 String server = MovingKeys.server(node);
                 KeyLocator locator = new KeyLocator(leaving);
-                UnaryOperator<PackedStrings> selector = keys ->
-                        job.publisher().isCurrent(revision) ? locator.leaving(server, keys) : PackedStrings.EMPTY;
-                Throttle throttle = job.options().throttle();
+                KeyDeleter deleter = new KeyDeleter(
+                        clientFactory,
+                        client,
+                        page -> locator.leaving(server, page),
+                        job.options().throttle(),
+                        onDeleted);
+                BooleanSupplier isCurrent = () -> job.publisher().isCurrent(revision);
                 return known.movedFrom(node, database)
-                        .map(keys -> KeyDeleter.remove(clientFactory, client, keys, selector, throttle, onDeleted))
-                        .orElseGet(() -> KeyDeleter.remove(clientFactory, client, selector, throttle, onDeleted))
+                        .map(pages -> deleter.deleteAmong(pages, isCurrent))
+                        .orElseGet(() -> deleter.deleteScanned(isCurrent))
                         .whenComplete((deleted, error) -> {
                             if (!client.equals(serverClient)) {
                                 client.close();

@@ -3,13 +3,13 @@ package dev.clockwise.mover.tracking;
 import dev.clockwise.mover.key.Key;
 import dev.clockwise.mover.value.KeySnapshot;
 import dev.clockwise.wire.resp.PackedStrings;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The moving keys that existed on a source when they were last read. If the names do not fit in memory, the ledger
@@ -32,7 +32,7 @@ public final class KeyLedger {
 
     private final BitSet seenOnTarget = new BitSet();
 
-    /** The expiry of each key. The keys beyond the end of the array have none. */
+    /** The expiry of each key, valid only for live keys. The keys beyond the end of the array have none. */
     private long[] expiries = {};
 
     private int liveKeys;
@@ -88,11 +88,11 @@ public final class KeyLedger {
             halvings++;
         }
         KeyTable old = keys;
-        List<int[]> pages = livePages();
+        BitSet oldLive = (BitSet) live.clone();
         keys = new KeyTable();
         live.clear();
         liveKeys = 0;
-        for (int[] page : pages) {
+        for (int[] page = pageFrom(oldLive, 0); page.length > 0; page = pageAfter(oldLive, page)) {
             PackedStrings names = old.names(page);
             int[] indexes = keys.findOrAdd(names, i -> isInSample(new Key(names.copyOf(i))));
             for (int i = 0; i < indexes.length; i++) {
@@ -103,19 +103,18 @@ public final class KeyLedger {
         }
     }
 
-    /** Returns the indexes of the live keys, in ascending order. */
-    private List<int[]> livePages() {
-        List<int[]> pages = new ArrayList<>();
-        int index = -1;
-        for (int remaining = liveKeys; remaining > 0; remaining -= PAGE_KEYS) {
-            int[] page = new int[Math.min(remaining, PAGE_KEYS)];
-            for (int i = 0; i < page.length; i++) {
-                index = live.nextSetBit(index + 1);
-                page[i] = index;
-            }
-            pages.add(page);
+    /** Returns the next page of set bits, which is empty at the end. */
+    private static int[] pageFrom(BitSet bits, int start) {
+        int[] page = new int[PAGE_KEYS];
+        int size = 0;
+        for (int i = bits.nextSetBit(start); i >= 0 && size < PAGE_KEYS; i = bits.nextSetBit(i + 1)) {
+            page[size++] = i;
         }
-        return pages;
+        return Arrays.copyOf(page, size);
+    }
+
+    private static int[] pageAfter(BitSet bits, int[] page) {
+        return pageFrom(bits, page[page.length - 1] + 1);
     }
 
     /**
@@ -123,7 +122,7 @@ public final class KeyLedger {
      * on the source.
      */
     public void markSeen(PackedStrings names, Consumer<Key> onUnexpected) {
-        int[] indexes = keys.findOrAdd(names, i -> false);
+        int[] indexes = keys.find(names);
         for (int i = 0; i < indexes.length; i++) {
             if (indexes[i] != KeyTable.NOT_FOUND && live.get(indexes[i])) {
                 seenOnTarget.set(indexes[i]);
@@ -162,8 +161,12 @@ public final class KeyLedger {
 
     /** Returns the names of all keys in pages, or empty if the ledger has only a sample. */
     public Optional<Iterable<PackedStrings>> all() {
-        return halvings > 0
-                ? Optional.empty()
-                : Optional.of(() -> livePages().stream().map(keys::names).iterator());
+        if (halvings > 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                () -> Stream.iterate(pageFrom(live, 0), page -> page.length > 0, page -> pageAfter(live, page))
+                        .map(keys::names)
+                        .iterator());
     }
 }

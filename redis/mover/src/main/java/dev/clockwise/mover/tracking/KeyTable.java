@@ -56,8 +56,13 @@ final class KeyTable {
         return new PackedStrings(names, starts, lengths);
     }
 
+    /** Returns the index of each name of a batch, or {@link #NOT_FOUND}. */
+    int[] find(PackedStrings batch) {
+        return findOrAdd(batch, position -> false);
+    }
+
     /**
-     * Returns the index of each name of a batch, or {@link #NOT_FOUND}.
+     * Like {@link #find}, but can add the missing names.
      *
      * @param shouldAdd decides whether to add a missing name, by its position in the batch
      */

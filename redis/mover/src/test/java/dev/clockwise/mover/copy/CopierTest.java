@@ -2,6 +2,7 @@ package dev.clockwise.mover.copy;
 
 import static dev.clockwise.wire.reply.RespConversions.command;
 import static dev.clockwise.wire.reply.RespConversions.toArgument;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.key.Key;
 import dev.clockwise.mover.key.KeyDeleter;
+import dev.clockwise.mover.key.KeyScanner;
 import dev.clockwise.mover.server.AbortSignal;
 import dev.clockwise.mover.server.ClockSkew;
 import dev.clockwise.mover.server.CopyConnection;
@@ -16,13 +18,17 @@ import dev.clockwise.mover.throttle.BatchSizer;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.mover.value.KeySnapshot;
+import dev.clockwise.router.batch.BatchScheduler;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.resp.PackedStrings;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,13 +73,8 @@ class CopierTest extends TwoServers {
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
         // Of the six keys, DEL and RENAME each removed one, and SET added one.
-        assertThat(KeyDeleter.remove(
-                                nodes,
-                                nodes.newClient(from),
-                                copier.keysAt(from, 0).orElseThrow(),
-                                keys -> keys,
-                                Throttle.DEFAULT,
-                                count -> {})
+        assertThat(new KeyDeleter(nodes, nodes.newClient(from), keys -> keys, Throttle.DEFAULT, count -> {})
+                        .deleteAmong(copier.keysAt(from, 0).orElseThrow(), () -> true)
                         .join())
                 .isEqualTo(5);
         assertThat(number(atSource, "DBSIZE")).isZero();
@@ -122,16 +123,51 @@ class CopierTest extends TwoServers {
                     .contains(movingKeys.from(toArgument("k" + i)).id());
         }
         // The filter selects k10 to k49.
-        assertThat(KeyDeleter.remove(
+        assertThat(new KeyDeleter(
                                 nodes,
                                 nodes.newClient(from),
                                 keys -> keys.filter(i -> keys.length(i) > 2),
                                 Throttle.DEFAULT,
                                 count -> {})
+                        .deleteScanned(() -> true)
                         .join())
                 .isEqualTo(40);
         assertThat(atSource.call("GET clockwise:fence")).endsWith("0\r\n");
         assertThat(atTarget.call("GET clockwise:fence")).endsWith("1\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deletionStopsInTheMiddleOfAPage(boolean namesAreKnown) throws IOException {
+        repeatOnSource(50, "SET k# v");
+        copier.copy().join();
+        AtomicBoolean isCurrent = new AtomicBoolean(true);
+        Throttle oneKeyPerBatch = new Throttle(Throttle.DEFAULT.delay(), 19, 0);
+        KeyDeleter deleter = new KeyDeleter(
+                nodes, nodes.newClient(from), page -> page, oneKeyPerBatch, count -> isCurrent.set(false));
+
+        long deleted = (namesAreKnown
+                        ? deleter.deleteAmong(copier.keysAt(from, 0).orElseThrow(), isCurrent::get)
+                        : deleter.deleteScanned(isCurrent::get))
+                .join();
+
+        assertThat(deleted).isOne();
+        assertThat(atSource.userKeys()).hasSize(49);
+    }
+
+    @Test
+    void scannedNamesStayInTheirReply() throws IOException {
+        run(atSource, "SET name v");
+        BatchScheduler scheduler = BatchSizer.newScheduler(nodes, Throttle.DEFAULT);
+        KeyScanner scan = new KeyScanner(
+                new CopyConnection(nodes.newClient(from), new AbortSignal()), scheduler, Throttle.DEFAULT);
+        List<PackedStrings> pages = new ArrayList<>();
+
+        nodes.runOnEventLoop(() -> scheduler.run(() -> scan.startPage(pages::add)))
+                .join();
+
+        assertThat(pages.get(0)).map(Object::toString).containsExactly("name");
+        assertThat(pages.get(0).array()).asString(UTF_8).startsWith("*2\r\n");
     }
 
     @ParameterizedTest

@@ -66,19 +66,14 @@ class DistantCopyTest extends TwoServers {
                 "delete by name",
                 toSource,
                 atSource,
-                () -> KeyDeleter.remove(
-                        nodes,
-                        nodes.newClient(distantSource),
-                        distantCopier.keysAt(distantSource, 0).orElseThrow(),
-                        keys -> keys,
-                        SMALL_BATCHES,
-                        count -> {}));
+                () -> new KeyDeleter(nodes, nodes.newClient(distantSource), keys -> keys, SMALL_BATCHES, count -> {})
+                        .deleteAmong(distantCopier.keysAt(distantSource, 0).orElseThrow(), () -> true));
         assertBatchesOverlap(
                 "scan and delete",
                 toTarget,
                 atTarget,
-                () -> KeyDeleter.remove(
-                        nodes, nodes.newClient(distantTarget), keys -> keys, SMALL_BATCHES, count -> {}));
+                () -> new KeyDeleter(nodes, nodes.newClient(distantTarget), keys -> keys, SMALL_BATCHES, count -> {})
+                        .deleteScanned(() -> true));
         assertThat(number(atSource, "DBSIZE") + number(atTarget, "DBSIZE")).isZero();
     }
 

@@ -15,8 +15,6 @@ import java.util.stream.IntStream;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
 public final class PackedStrings extends AbstractList<Value> implements RandomAccess {
-    /** The empty list. */
-    public static final PackedStrings EMPTY = new PackedStrings(new byte[0], new int[0], new int[0]);
 
     private final byte[] array;
     private final int[] offsets;
