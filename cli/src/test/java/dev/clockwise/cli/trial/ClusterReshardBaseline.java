@@ -60,15 +60,18 @@ final class ClusterReshardBaseline {
     static List<MoveTiming> timeValkeyAddAndRemove(StringDataset dataset) throws Exception {
         try (Deployment deployment = new Deployment()) {
             List<Integer> ports = startCluster(deployment, OtherServers.valkey(), dataset);
-            return List.of(migrateToFifthNode(deployment, ports), migrateFromFifthNode(deployment, ports));
+            MoveTiming added = migrateToFifthNode(deployment, ports);
+            Thread.sleep(2_000); // lets the servers free memory and agree on the owners
+            return List.of(added, migrateFromFifthNode(deployment, ports));
         }
     }
 
     private static MoveTiming migrateToFifthNode(Deployment deployment, List<Integer> ports) throws Exception {
+        String targetId = nodeId(ports.get(4));
         return MoveTiming.measure(deployment, () -> {
             long startNanos = System.nanoTime();
             for (int server = 0; server < 4; server++) {
-                call(ports.get(server), "CLUSTER MIGRATESLOTS" + movingSlots(server, ports.get(4)));
+                call(ports.get(server), "CLUSTER MIGRATESLOTS" + movingSlots(server, targetId));
             }
             for (int port : ports.subList(0, 4)) {
                 awaitMigrations(port, 1);
@@ -80,7 +83,7 @@ final class ClusterReshardBaseline {
     private static MoveTiming migrateFromFifthNode(Deployment deployment, List<Integer> ports) throws Exception {
         StringBuilder command = new StringBuilder("CLUSTER MIGRATESLOTS");
         for (int server = 0; server < 4; server++) {
-            command.append(movingSlots(server, ports.get(server)));
+            command.append(movingSlots(server, nodeId(ports.get(server))));
         }
         return MoveTiming.measure(deployment, () -> {
             long startNanos = System.nanoTime();
@@ -91,10 +94,9 @@ final class ClusterReshardBaseline {
     }
 
     /** Returns the arguments that move a fifth of a server's initial slots to a target. */
-    private static String movingSlots(int server, int targetPort) throws IOException {
+    private static String movingSlots(int server, String targetId) {
         int firstSlot = server * SLOTS_PER_SOURCE;
-        return " SLOTSRANGE " + firstSlot + " " + (firstSlot + SLOTS_PER_SOURCE / 5 - 1) + " NODE "
-                + nodeId(targetPort);
+        return " SLOTSRANGE " + firstSlot + " " + (firstSlot + SLOTS_PER_SOURCE / 5 - 1) + " NODE " + targetId;
     }
 
     private static void awaitMigrations(int port, int count) {

@@ -61,9 +61,11 @@ class MoveLargeMeasures {
         printHeader(
                 "Large moves",
                 "Keys: " + DATASET + ", on Valkey. Rounds, in turns and on new servers: " + ROUNDS
-                        + ". The p99 is that of a client during a repeat of the move; all else is without clients.",
-                "move | tool | whole command, s | move only, s | server CPU, s | mover CPU, s"
-                        + " | rate relative to Valkey | prepare / copy / compare / switch / delete, s | p99, ms");
+                        + ". The p99 is from a repeat of the move, during which a client writes a key every millisecond."
+                        + " All else is without clients.",
+                "move | tool | keys moved | whole command, s | move only, s | server CPU, s | mover CPU, s"
+                        + " | keys/s relative to Valkey, move only"
+                        + " | prepare / copy / compare / switch / delete, s | p99, ms");
         for (int i = 0; i < DIRECTIONS.size(); i++) {
             int direction = i;
             List<MoveTiming> valkey =
@@ -84,6 +86,7 @@ class MoveLargeMeasures {
         printRow(
                 move,
                 tool,
+                runs.get(0).movedKeys(),
                 "",
                 medianAndRange(runs, run -> run.moveTime().seconds()),
                 median(runs, MoveTiming::serverCpuSeconds),
@@ -100,6 +103,7 @@ class MoveLargeMeasures {
         printRow(
                 DIRECTIONS.get(direction),
                 "clockwise move, " + build,
+                timings.get(0).movedKeys(),
                 median(timings, run -> run.commandTime().seconds()),
                 medianAndRange(timings, run -> run.moveTime().seconds()),
                 median(timings, MoveTiming::serverCpuSeconds),
@@ -121,7 +125,7 @@ class MoveLargeMeasures {
                     .startRouter(launcher, "router", port, topologyUri, "")
                     .process()
                     .awaitLine("serving");
-            List<String> writes = DATASET.setCommands(deployment.movingKeys().negate());
+            List<String> writes = DATASET.setCommands(key -> true);
             try (LatencyProbe warmUp = new LatencyProbe(port, writes, 4)) {
                 for (int server = 0; server < 4; server++) {
                     DATASET.populate(deployment.servers.get(server), deployment.keysOwnedBy(server, 4));
@@ -174,7 +178,7 @@ class MoveLargeMeasures {
                         .toList());
     }
 
-    /** Scans the four servers concurrently. Standalone servers offer no faster way to find the keys that move. */
+    /** Scans the servers concurrently. Standalone servers offer no faster way to find the keys that move. */
     private static LatencyProbe.Interval scanAll(Deployment deployment) throws Exception {
         long startNanos = System.nanoTime();
         List<FutureTask<Long>> scans = deployment.servers.stream()

@@ -118,7 +118,6 @@ class MoveScaleMeasures {
 
     /** Returns the results by build and scenario. */
     private static Map<String, Map<Scenario, List<Result>>> runInterleaved(Scenario... scenarios) throws Exception {
-
         Map<String, Map<Scenario, List<Result>>> results = new LinkedHashMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             for (Scenario scenario : scenarios) {

@@ -2,8 +2,11 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -45,15 +48,18 @@ record MoveTiming(
         return total;
     }
 
-    private static double totalServerCpuSeconds(Deployment deployment) {
-        return deployment.servers.stream()
-                        .mapToLong(server -> server.process()
-                                .info()
-                                .totalCpuDuration()
-                                .orElse(Duration.ZERO)
-                                .toMillis())
-                        .sum()
-                / 1e3;
+    /** Includes the servers' child processes, in which Valkey takes the snapshot of a slot migration. */
+    private static double totalServerCpuSeconds(Deployment deployment) throws IOException {
+        double seconds = 0;
+        for (RedisServer server : deployment.servers) {
+            try (TestClient client = server.connect()) {
+                InfoReply cpu = InfoReply.parse(client.call("INFO cpu"));
+                for (String kind : List.of("sys", "user", "sys_children", "user_children")) {
+                    seconds += Double.parseDouble(cpu.text("used_cpu_" + kind));
+                }
+            }
+        }
+        return seconds;
     }
 
     double commandKeysPerSecond() {
