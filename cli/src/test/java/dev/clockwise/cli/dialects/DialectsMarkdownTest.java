@@ -6,7 +6,6 @@ import dev.clockwise.dialect.Dialect;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.testkit.Generated;
 import java.io.IOException;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Generates the dialect reference from the dialect definitions. */
@@ -38,13 +37,10 @@ class DialectsMarkdownTest {
     }
 
     private void appendDialects() {
-        appendRow("Dialect", "System", "Parameters");
-        appendRow("---", "---", "---");
+        appendRow("Dialect", "System");
+        appendRow("---", "---");
         for (Dialect dialect : Dialects.all()) {
-            appendRow(
-                    code(dialect.name()) + (dialect.proof() == Dialect.Proof.RUN ? "" : "†"),
-                    dialect.system(),
-                    dialect.parameters().stream().map(each -> code(each.name())).collect(Collectors.joining(", ")));
+            appendRow(code(dialect.name()) + (dialect.proof() == Dialect.Proof.RUN ? "" : "†"), dialect.system());
         }
     }
 
@@ -57,7 +53,7 @@ class DialectsMarkdownTest {
 
     private void appendRow(String... cells) {
         for (String cell : cells) {
-            out.append("| ").append(cell.replace("|", "\\|")).append(cell.isEmpty() ? "" : " ");
+            out.append("| ").append(cell.replace("|", "\\|")).append(' ');
         }
         out.append("|\n");
     }

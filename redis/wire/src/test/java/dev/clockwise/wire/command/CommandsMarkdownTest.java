@@ -3,6 +3,7 @@ package dev.clockwise.wire.command;
 import dev.clockwise.testkit.Generated;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,9 +34,8 @@ class CommandsMarkdownTest {
             * **Transactions** run on the node of their first key or watched key.
             * **Channels** are placed like keys. If a node fails, its subscribers are disconnected because they may have missed
               messages. A client may receive its own message before or after the reply to `PUBLISH`.
-            * **Commands that go to every node** fail while a node is down. A write is still executed on the reachable nodes,
-              and the error says so. `INFO` instead skips unreachable nodes and counts them in `clockwise_nodes_down`.
-              `SCRIPT LOAD` and `SCRIPT EXISTS` skip them too.
+            * **Commands that go to every node** fail while a node is down, unless noted below. A write is still executed on the
+              reachable nodes. `INFO` skips unreachable nodes and counts them in `clockwise_nodes_down`.
             * **`FT.*`** is rejected on more than one node, because a search would miss the other nodes' keys. The `FT.SUG*`
               commands use ordinary keys, and are allowed.
             * **`TS.READ`** is rejected with `BLOCK`.
@@ -63,12 +63,10 @@ class CommandsMarkdownTest {
 
             ## Supported commands
 
-            | Commands | Effect | Routing | Combined reply | Note |
-            | --- | --- | --- | --- | --- |
+            Commands are grouped by where the router sends them. `WAIT` works only with [replication](replication.md#commands).
             """;
 
     private static final String REFUSED = """
-            | `WAIT` | | answered by the router | | only with [replication](replication.md#commands); rejected otherwise |
 
             ## Unsupported commands
 
@@ -85,9 +83,9 @@ class CommandsMarkdownTest {
         CommandTable table = CommandTable.redis7();
         StringBuilder page = new StringBuilder(HEAD);
         Map<String, List<String>> namesByRefusal = new TreeMap<>();
-        Map<List<String>, List<String>> namesByColumns = new LinkedHashMap<>();
+        Map<RoutingMode, List<CommandSpec>> specsByRouting = new EnumMap<>(RoutingMode.class);
         for (CommandSpec spec : table.specs()) {
-            // The table marks WAIT as rejected, but the replicated backend supports it, so its row is hard-coded.
+            // The table marks WAIT as rejected, but the replicated backend supports it, so HEAD describes it.
             if (table.isContainer(spec) || spec.name().equals("wait")) {
                 continue;
             }
@@ -98,21 +96,41 @@ class CommandsMarkdownTest {
                     names.add(name);
                 }
             } else {
-                String aggregation = spec.aggregation() == ReplyAggregation.NONE
-                        ? ""
-                        : spec.aggregation().description();
-                namesByColumns
-                        .computeIfAbsent(
-                                List.of(kind(spec), spec.routingMode().description(), aggregation, spec.note()),
-                                columns -> new ArrayList<>())
-                        .add(name(spec));
+                specsByRouting
+                        .computeIfAbsent(spec.routingMode(), mode -> new ArrayList<>())
+                        .add(spec);
             }
         }
-        namesByColumns.forEach((columns, names) ->
-                row(page, String.join(", ", names), columns.get(0), columns.get(1), columns.get(2), columns.get(3)));
+        specsByRouting.forEach((mode, specs) -> appendSection(page, mode.description(), specs));
         page.append(REFUSED);
         namesByRefusal.forEach((reason, names) -> row(page, String.join(", ", names), reason));
         return page.toString();
+    }
+
+    /** Lists the commands of one routing mode, with one item for all that behave alike. */
+    private static void appendSection(StringBuilder page, String routing, List<CommandSpec> specs) {
+        Map<String, List<String>> namesByDetails = new LinkedHashMap<>();
+        for (CommandSpec spec : specs) {
+            namesByDetails
+                    .computeIfAbsent(details(spec), details -> new ArrayList<>())
+                    .add(name(spec));
+        }
+        page.append("\n### %s%s\n\n".formatted(Character.toUpperCase(routing.charAt(0)), routing.substring(1)));
+        namesByDetails.forEach(
+                (details, names) -> page.append("* %s%s\n".formatted(String.join(", ", names), details)));
+    }
+
+    private static String details(CommandSpec spec) {
+        List<String> remarks = new ArrayList<>();
+        if (spec.aggregation() != ReplyAggregation.NONE) {
+            String reply = spec.aggregation().description();
+            remarks.add(
+                    reply.startsWith("succeeds") ? reply : (reply.startsWith("if ") ? "replies " : "returns ") + reply);
+        }
+        if (!spec.note().isEmpty()) {
+            remarks.add(spec.note());
+        }
+        return kind(spec) + (remarks.isEmpty() ? "" : ": " + String.join("; ", remarks));
     }
 
     /** Returns only the parent command's name if all its subcommands are rejected for the same reason. */
@@ -127,7 +145,7 @@ class CommandsMarkdownTest {
 
     private static void row(StringBuilder page, String... cells) {
         for (String cell : cells) {
-            page.append(cell.isEmpty() ? "| " : "| " + cell + " ");
+            page.append("| " + cell + " ");
         }
         page.append("|\n");
     }
@@ -138,10 +156,10 @@ class CommandsMarkdownTest {
 
     private static String kind(CommandSpec spec) {
         return switch (spec.kind()) {
-            case READ -> "reads";
-            case OVERWRITE -> "overwrites";
-            case MODIFY -> "modifies";
-            case DELETE -> "deletes";
+            case READ -> " (reads)";
+            case OVERWRITE -> " (overwrites)";
+            case MODIFY -> " (modifies)";
+            case DELETE -> " (deletes)";
             case KEYLESS -> "";
         };
     }

@@ -11,6 +11,7 @@ import dev.clockwise.testkit.Generated;
 import dev.clockwise.testkit.RedisServer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -33,8 +34,11 @@ class MetricsMarkdownTest {
             The router exports these metrics at `/metrics`, along with the standard `jvm_memory_…`, `jvm_gc_…`, `jvm_threads_…`,
             `jvm_buffer_pool_…` and `process_…` metrics. [Monitoring](../guides/monitoring.md) covers dashboards and alerts.
 
-            | Name | Type | Labels | Description |
-            |---|---|---|---|
+            Names that end in `_total` are counters, `clockwise_reply_seconds` is a histogram, and all others are gauges.
+            Every metric has the label `cluster`, except for `clockwise_build_info` and `clockwise_loop_answers`.
+
+            | Name | Other labels | Description |
+            |---|---|---|
             {rows}
 
             ## Labels
@@ -81,8 +85,7 @@ class MetricsMarkdownTest {
         String scrape = router.get("/metrics").body();
         List<String> rows = METRIC.matcher(scrape)
                 .results()
-                .map(metric -> "| `%s` | %s | %s | %s |"
-                        .formatted(metric.group(1), metric.group(3), labels(metric.group(4)), metric.group(2)))
+                .map(MetricsMarkdownTest::formatRow)
                 .sorted()
                 .toList();
         assertThat(rows)
@@ -100,9 +103,24 @@ class MetricsMarkdownTest {
         return Node.of(id).withAddress("redis://127.0.0.1:" + server.port());
     }
 
-    private static String labels(String sample) {
+    /** Formats a metric, and checks what the introduction says about its type and its {@code cluster} label. */
+    private static String formatRow(MatchResult metric) {
+        String name = metric.group(1);
+        String sample = metric.group(4);
+        String type =
+                name.endsWith("_total") ? "counter" : name.equals("clockwise_reply_seconds") ? "histogram" : "gauge";
+        boolean isProcessWide = name.equals("clockwise_build_info") || name.equals("clockwise_loop_answers");
+        assertThat(metric.group(3)).as("type of %s", name).isEqualTo(type);
+        assertThat(sample.contains("cluster=\""))
+                .as("%s has a cluster label", name)
+                .isEqualTo(!isProcessWide);
+        return "| `%s` | %s | %s |".formatted(name, otherLabels(sample), metric.group(2));
+    }
+
+    private static String otherLabels(String sample) {
         return LABEL.matcher(sample)
                 .results()
+                .filter(label -> !label.group(1).equals("cluster"))
                 .map(label -> "`" + label.group(1) + "`")
                 .collect(Collectors.joining(", "));
     }
