@@ -109,7 +109,8 @@ final class ClusterReshardBaseline {
     /** Starts a five-node cluster in which four nodes own all slots and keys. Returns the ports. */
     private static List<Integer> startCluster(Deployment deployment, RedisBinary binary, StringDataset dataset)
             throws Exception {
-        List<Integer> ports = deployment.startServers(binary, "--cluster-enabled", "yes");
+        List<Integer> ports =
+                deployment.startServers(binary, "--cluster-enabled", "yes", "--cluster-allow-replica-migration", "no");
         formCluster(ports);
         for (int server = 0; server < 4; server++) {
             int owner = server;
