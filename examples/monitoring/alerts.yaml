@@ -68,7 +68,7 @@ groups:
         annotations:
           summary: "A failover or node rejoin in {{ $labels.cluster }} is blocked."
           description: "replication.problem in /topology gives the reason."
-      - alert: ClockwiseMoveRunning # not for a Redis Cluster
+      - alert: ClockwiseMoveRunning
         expr: max by (cluster) (clockwise_move_running) == 1
         for: 1m
         labels: { severity: info }

@@ -3,8 +3,25 @@
  * programs; module {@code server} puts it on a public port.
  *
  * <p>Command code ({@code command}, {@code channels}) reaches the nodes through {@code backend.Backend}, which
- * {@code standalone}, {@code replication.routing} and {@code cluster.routing} implement. {@code docs/design/architecture.md} lists all
- * packages.
+ * {@code standalone}, {@code replication.routing} and {@code cluster.routing} implement. The packages, from the entry
+ * points down to the sockets:
+ *
+ * <pre>
+ * redis, monitor                assemble the router, select its backend, and compute its health
+ * command, channels             handle commands and pub/sub
+ * hot                           the near cache, which wraps any backend
+ * standalone, *.routing         the backends
+ * replication, batch            copying, failover and resync; their flow control, which the mover shares
+ * backend, reads, catalog       the backend interface; replica reads; the nodes' commands and scripts
+ * route, client, rejection      the planner; flow control and reply ordering; counts of rejected commands
+ * fleet, cluster                routing tables and node health; Redis Cluster discovery
+ * membership, resharding        the sync state of replicated servers; support for moves
+ * identity, fence, sentinel     check that a connection has reached the right server
+ * transport                     real threads and sockets, which simulations replace
+ * connection                    connections to a single node
+ * node                          a node's address, options and metrics, and the interfaces of a connection
+ * io, health                    write batching, budgets and timers; the health model
+ * </pre>
  *
  * <p><b>GET user:42</b> is handled entirely in the client's event loop:
  *
