@@ -46,7 +46,7 @@ class UpCommandTest {
     private static final Pattern SERVING = Pattern.compile("serving Redis clients on 127\\.0\\.0\\.1:([0-9]+): .*");
 
     private static final Pattern TOPOLOGY =
-            Pattern.compile("topology in (.*): to change it, edit the file and increase epoch and version");
+            Pattern.compile("topology in (.*): change it with clockwise move, because editing the file moves no keys");
 
     @TempDir
     private Path folder = Path.of("");

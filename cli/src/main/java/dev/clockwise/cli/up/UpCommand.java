@@ -410,7 +410,7 @@ public final class UpCommand implements Callable<Integer> {
         if (demoTopology != null) {
             terminal.println("topology in " + demoTopology.file()
                     + (replicas == null
-                            ? ": to change it, edit the file and increase epoch and version"
+                            ? ": change it with clockwise move, because editing the file moves no keys"
                             : ": it is replicated, so change it with clockwise move"));
         }
         if (admin != null) {

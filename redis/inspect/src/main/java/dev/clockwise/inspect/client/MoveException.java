@@ -50,6 +50,12 @@ public final class MoveException extends RuntimeException {
 
     /** Wraps any exception, so that even a bug triggers the normal cleanup and does not leave requests paused. */
     public static MoveException of(RuntimeException problem) {
+        if (problem.getCause() instanceof OutOfMemoryError) {
+            return new MoveException(
+                    "out of memory with a heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                            + " MiB: raise -Xmx in CLOCKWISE_JAVA_OPTS",
+                    problem);
+        }
         return problem instanceof MoveException moveException
                 ? moveException
                 : new MoveException(problem.toString(), problem);

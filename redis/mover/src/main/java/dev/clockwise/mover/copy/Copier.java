@@ -337,6 +337,11 @@ public final class Copier implements AutoCloseable {
                 .flatMap(found -> found.ledger().all());
     }
 
+    /** Returns whether the names of all copied keys fit in memory. Call this between steps. */
+    public boolean hasAllNames() {
+        return sources.all().stream().allMatch(source -> source.ledger().all().isPresent());
+    }
+
     private <T> CompletableFuture<T> runStep(Supplier<CompletableFuture<T>> work) {
         return clientFactory.runOnEventLoop(() -> done().thenCompose(ignored -> work.get())
                 .handle((result, error) -> {

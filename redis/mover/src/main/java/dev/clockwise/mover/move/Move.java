@@ -135,6 +135,11 @@ final class Move implements Cutover.Copy {
         waiter.await(copier.copy());
         stats.beginStep(Step.COMPARE);
         stats.recordVerification(waiter.await(copier.compare()));
+        if (!copier.hasAllNames()) {
+            stats.reportNotice("all keys are copied, but their names do not fit in the mover's heap, so only a sample"
+                    + " was verified and the number of moved keys is an estimate: to verify all names in later moves,"
+                    + " raise -Xmx in CLOCKWISE_JAVA_OPTS");
+        }
         new Durability(job).ensurePersisted(servers.sources(), servers.targets());
         replicas.await();
         warmUpHold();
