@@ -1,5 +1,6 @@
 package dev.clockwise.mover.simulation;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fence.Sha1;
@@ -91,6 +92,12 @@ final class ModelServer {
             keyspace.setField(ReservedKeys.REPLICATION, "accepted", runId());
             simulator.sleep(3 * Simulator.SECONDS); // until a health check has restored the mark
         }
+    }
+
+    /** Returns whether the server's identity mark names a node. */
+    boolean isMarkedFor(Node node) {
+        return keyspace.fields(ReservedKeys.REPLICATION).keySet().stream()
+                .anyMatch(field -> field.startsWith("node ") && field.endsWith(" " + node.id()));
     }
 
     boolean hasRestarted() {

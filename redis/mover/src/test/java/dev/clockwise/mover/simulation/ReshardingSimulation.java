@@ -151,8 +151,29 @@ final class ReshardingSimulation {
         deployment.servers.forEach(ModelServer::acceptIfMarkWasFlushed);
     }
 
+    /**
+     * Models the remedy for the preflight's identity refusal. An abandoned replacement leaves a node's mark and copies
+     * on a spare server, which cannot join as another node until the operator has emptied it.
+     */
+    private void flushTargetsWithAnotherNodesData(Topology target) {
+        List<Node> members = deployment.store.latest().topology().nodes();
+        for (Node node : target.nodes()) {
+            ModelServer server = deployment.server(node);
+            boolean isJoining = members.stream().map(deployment::server).noneMatch(server::equals);
+            boolean hasKeys =
+                    workload.keys.stream().anyMatch(key -> !server.valueOf(key).isEmpty());
+            if (isJoining
+                    && hasKeys
+                    && !server.isMarkedFor(node)
+                    && members.stream().anyMatch(server::isMarkedFor)) {
+                server.flush();
+            }
+        }
+    }
+
     /** Runs a move that must succeed without client errors, whatever state earlier faults have left. */
     private void moveWithoutFaults(Topology target) {
+        flushTargetsWithAnotherNodesData(target);
         workload.errors.clear();
         deployment.moveOutcomes.clear();
         deployment.startMove(target);
