@@ -58,7 +58,7 @@ class KeyLedgerTest {
 
     @Test
     void keysWithEqualHashesStayDistinct() {
-        // About 29 pairs of so many names have the same 32-bit hash.
+        // With 500,000 names, about 29 collisions of the 32-bit hash are expected.
         List<String> names = IntStream.range(0, 500_000).mapToObj(i -> "k" + i).toList();
         KeyLedger ledger = new KeyLedger(Long.MAX_VALUE);
 
