@@ -118,7 +118,7 @@ class MoveUnderTrafficTest {
         assertThat(lines).hasSize(5);
         Process up = start(lines.get(0) + ROUTER_OPTIONS);
         assertThat(awaitLine(up, "serving")).endsWith("version 1");
-        String file = awaitLine(up, "topology in").replaceAll("topology in |: to change it.*", "");
+        String file = awaitLine(up, "topology in").replaceAll("topology in |: .*", "");
         awaitLine(up, "traffic on 4 nodes");
 
         for (int i = 1; i < lines.size(); i += 2) {
