@@ -69,6 +69,7 @@ class IntoClusterTest {
     private String uri;
     private Path file;
     private RedisServer source;
+    private RedisServer secondSource;
     private RedisListener router;
     private TestClient client;
     private int routerCount;
@@ -82,11 +83,12 @@ class IntoClusterTest {
     @BeforeEach
     void startFleet() throws Exception {
         source = fleet.startServer();
+        secondSource = fleet.startServer();
         file = Files.writeString(
                 fleet.folder().resolve("t.yaml"),
                 "clockwise: 1\nplacement: { type: slots, tag: '{}' }\nnodes: [{ id: a, zone: x, address: '127.0.0.1:"
                         + source.port() + "' }, { id: b, zone: z, address: '127.0.0.1:"
-                        + fleet.startServer().port() + "' }]\n");
+                        + secondSource.port() + "' }]\n");
         router = startRouter(file);
         client = connect(router);
         for (int i = 0; i < 100; i++) {
@@ -351,6 +353,12 @@ class IntoClusterTest {
                 directClient.read();
                 await().until(() -> directClient.call("CLIENT LIST").contains(",serves:"));
             }
+        }
+        // While the router is connected to a source, an earlier check refuses the outdated file.
+        for (RedisServer server : List.of(source, secondSource)) {
+            TestClient directClient = fleet.add(server.connect());
+            await().until(() ->
+                    directClient.call("CLIENT LIST").lines().noneMatch(line -> line.matches(".* name=\\S.*")));
         }
         assertThat(run(0, "move --cancel -t " + outdatedFile)).contains("under another topology document");
         assertThat(clusterKeyCount()).isEqualTo(101);
