@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that commands leave a server with unexpected data alone until {@code accept} has been run. */
 @Tag("long")
@@ -108,6 +110,29 @@ class AcceptCommandTest {
         assertThat(operator.run(0, "accept a --yes").text()).contains("possibly the only copy");
         operator.run(0, "accept b --yes");
         await().until(() -> status(router).code() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void serverOfARemovedNodeServesAnotherNodeOnlyAfterItIsAccepted(boolean hasLeftovers) throws Exception {
+        ServedRouter runningRouter = startRouterAndAwaitMarks();
+        operator.run(0, "move --yes --remove c");
+        if (hasLeftovers) {
+            fleet.callNode("c", "SET leftover 1");
+        }
+        Path directory = Files.createDirectory(fleet.folder().resolve("removed"));
+        fleet.snapshot("c", directory);
+        fleet.restart("a", "--dir", directory.toString());
+
+        List<ServedRouter> routers = List.of(runningRouter, ServedRouter.start(fleet, fleet.topologyFile(), ""));
+        for (ServedRouter router : routers) {
+            await().untilAsserted(() -> assertThat(status(router).text().replaceAll("\\s+", " "))
+                    .contains("wrong-server", "a node that is not in the topology", "clockwise accept"));
+        }
+        assertRefused("audit --remove --trust-file --yes", "a node that is not in the topology");
+
+        assertThat(operator.run(0, "accept a --yes").text()).contains("Its keys may be stale");
+        await().until(() -> routers.stream().allMatch(router -> status(router).code() == 0));
     }
 
     @Test

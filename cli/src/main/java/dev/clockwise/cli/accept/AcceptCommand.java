@@ -122,13 +122,17 @@ public final class AcceptCommand implements Callable<Integer> {
 
     private static String describe(Verdict verdict, boolean replicated) {
         String origin = switch (verdict.status()) {
-            case VERIFIED -> "It is empty, or is already marked for this node.";
+            case VERIFIED -> "It is empty, or is already marked for this fleet.";
             case UNDECIDED, UNVERIFIED, UNCLAIMED ->
                 "Its data is not known to belong to this fleet. If it is a copy of another fleet's, follow "
                         + Runbook.CLONE_FLEET + " instead.";
             case MISPLACED ->
-                "It has the data of node " + verdict.otherNode().quotedId() + ", possibly the only copy. To keep that"
-                        + " data, give that node this address instead.";
+                verdict.otherNode().isNone()
+                        ? "It was last used for a node that is not in the topology. Its keys may be stale, or"
+                                + " the only copy of a renamed node's."
+                        : "It has the data of node " + verdict.otherNode().quotedId()
+                                + ", possibly the only copy. To keep that"
+                                + " data, give that node this address instead.";
         };
         String effect = replicated
                 ? "a resync overwrites or deletes every key that this node should store. Unless the data is a replicated backup of this node, recover does not use it."

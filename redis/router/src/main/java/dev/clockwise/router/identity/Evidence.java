@@ -148,11 +148,14 @@ record Evidence(
                 && last.verdict().identity().runId().equals(identity.runId());
     }
 
-    /** Returns the node at another address that the server's mark names instead of this node. */
+    /** Returns the node that the server's mark names instead of this node; see {@link Verdict#otherNode}. */
     private Optional<Node> findMarkedOwner() {
-        // An empty server at a new address is a retired one that is being reused.
-        if (expected.isMarkedFor(node, identity) || isSameRun() || (last == null && identity.isEmpty())) {
+        if (expected.isMarkedFor(node, identity) || isSameRun()) {
             return Optional.empty();
+        }
+        // An empty server at a new address may be a current node's former one that is being reused.
+        if (last == null && identity.isEmpty()) {
+            return findOwnerInAnyScope().filter(Node::isNone);
         }
         Map<String, Node> others = expected.otherNodesIn(identity, node);
         // If nodes were added or removed while this one was away, its server still has the mark of that time.
@@ -164,6 +167,36 @@ record Evidence(
                 .flatMap(other ->
                         expected.revision().topology().node(other.getValue().id()).stream())
                 .filter(other -> !ExpectedIdentities.serverOf(other).equals(ExpectedIdentities.serverOf(node)))
+                .findFirst()
+                .or(this::findOwnerInAnyScope);
+    }
+
+    /**
+     * Returns the other node for which this fleet last used the server, or {@link Node#NONE} if that node is not in the
+     * topology. The server of a renamed node looks like that of a removed one. A process that sees the node for the first
+     * time therefore relies only on a mark whose scopes include the current one, as a move leaves it.
+     */
+    private Optional<Node> findOwnerInAnyScope() {
+        if (isReplicated() || (last == null && isJoining())) {
+            return Optional.empty();
+        }
+        List<String> ownFleetIds = last == null ? expected.fleetIdsIn(identity) : fleetIds;
+        List<String> fields =
+                ownFleetIds.stream().flatMap(identity::nodeFieldsOf).sorted().toList();
+        List<String> idsAtAddress =
+                expected.fieldsAt(node).stream().map(Mark::nodeIdOf).toList();
+        if (fields.stream().map(Mark::nodeIdOf).anyMatch(id -> id.equals(node.id()) || idsAtAddress.contains(id))) {
+            return Optional.empty();
+        }
+        // A field that the node's previous server also had may be from before a rename.
+        Map<String, String> lastMark =
+                last == null ? Map.of() : last.verdict().identity().fields();
+        return fields.stream()
+                .filter(field -> identity.hasBindingField(field) && !lastMark.containsKey(field))
+                .map(field -> expected.revision()
+                        .topology()
+                        .node(Mark.nodeIdOf(field))
+                        .orElse(Node.NONE))
                 .findFirst();
     }
 }

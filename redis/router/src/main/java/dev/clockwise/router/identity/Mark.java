@@ -48,6 +48,10 @@ final class Mark {
         return "node " + scope + " " + nodeId;
     }
 
+    static String nodeIdOf(String nodeField) {
+        return nodeField.split(" ", 3)[2];
+    }
+
     void set(String field, String value) {
         if (!value.equals(stored.get(field))) {
             toSet.put(field, value);

@@ -120,6 +120,13 @@ public record ServerIdentity(String runId, long keys, Map<String, String> fields
                 .toList();
     }
 
+    /** Returns the mark's node fields in the scopes that were last written under a fleet id. */
+    Stream<String> nodeFieldsOf(String fleetId) {
+        return Stream.of(field(fleetId).split(" ", -1))
+                .flatMap(
+                        scope -> fields.keySet().stream().filter(field -> field.startsWith(Mark.nodeField(scope, ""))));
+    }
+
     boolean isEmpty() {
         return keys == 0;
     }

@@ -6,12 +6,13 @@ import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.topology.text.Runbook;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * The result of checking the server at a node's address.
  *
- * @param otherNode the other node that the server has been used for, or {@link Node#NONE}
+ * @param otherNode the other node that the server has been used for, or {@link Node#NONE} if the topology has none
  */
 public record Verdict(Status status, Node node, Node otherNode, ServerIdentity identity) {
 
@@ -20,6 +21,10 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** The {@link #problem} of a server whose keys are of unknown origin. */
     public static final String UNKNOWN_KEYS = PROBLEM_PREFIX + "keys that are not known to belong to this fleet";
+
+    /** The {@link #problem} of a misplaced server whose node is not in the topology. */
+    public static final String REMOVED_NODE =
+            PROBLEM_PREFIX + "the server was last used for a node that is not in the topology";
 
     /** The problem of an in-sync node that was given the address of another server. */
     public static final String ADDRESS_CHANGED = "the new address does not lead to the server that was in sync";
@@ -42,7 +47,7 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
         UNVERIFIED,
         /** A joining server has keys of unknown origin that no other fleet claims. The preflight judges them. */
         UNCLAIMED,
-        /** The server has the data of another node, which is configured at another address. It must not be used. */
+        /** The server has the data of a node that has another address or was removed. It must not be used. */
         MISPLACED
     }
 
@@ -58,6 +63,9 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** Describes why the server is not trusted. */
     public String problem() {
+        if (status == Status.MISPLACED && otherNode.isNone()) {
+            return REMOVED_NODE;
+        }
         NodeAddress address = NodeAddress.of(node);
         return status == Status.MISPLACED
                 ? PROBLEM_PREFIX + (address.sentinelAddress() == null ? "the server at " : "the primary of ") + address
@@ -92,6 +100,8 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
             remedy += ". For copies of another fleet, follow " + Runbook.CLONE_FLEET
                     + " instead. If the data is this fleet's, run " + ACCEPT_COMMAND + " "
                     + (unknown.size() == 1 ? Formatting.shellQuote(unknown.get(0)) : "NODE");
+        } else if (idsByProblem.keySet().equals(Set.of(REMOVED_NODE))) {
+            remedy += ". If you have reused the server or renamed its node, run " + ACCEPT_COMMAND + " NODE";
         }
         return summarize(idsByProblem) + ". " + remedy;
     }

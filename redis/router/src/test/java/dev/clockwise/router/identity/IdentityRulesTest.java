@@ -81,6 +81,14 @@ class IdentityRulesTest {
                 case "mark-a" -> fields.putAll(mark("ours", "a"));
                 case "mark-b" -> fields.putAll(mark("ours", "b"));
                 case "foreign-mark-a" -> fields.putAll(mark("theirs", "a"));
+                case "former-mark-a", "former-mark-b", "former-mark-x" ->
+                    fields.putAll(formerMark(fact.substring(fact.length() - 1)));
+                case "shared-a" ->
+                    fields.putAll(Map.of(
+                            Mark.FLEET_PREFIX + "theirs", "other", Mark.nodeField("other", "a"), Mark.CONFIRMED));
+                case "moved-out" -> fields.put(Mark.FLEET_PREFIX + "ours", scope + " former");
+                case "was-marked" -> record(A, Status.VERIFIED, mark("ours", "a"));
+                case "was-renamed" -> record(A, Status.VERIFIED, formerMark("x"));
                 case "provisional-b" -> fields.put(Mark.nodeField(scope, "b"), runId);
                 case "flagged" -> fields.put(Mark.UNVERIFIED, "1");
                 case "accepted" -> fields.put(Mark.ACCEPTED, runId);
@@ -98,6 +106,11 @@ class IdentityRulesTest {
 
         Map<String, String> mark(String fleet, String id) {
             return Map.of(Mark.FLEET_PREFIX + fleet, scope, Mark.nodeField(scope, id), Mark.CONFIRMED);
+        }
+
+        /** Returns a mark from a time when the fleet had other node ids. */
+        Map<String, String> formerMark(String id) {
+            return Map.of(Mark.FLEET_PREFIX + "ours", "former", Mark.nodeField("former", id), Mark.CONFIRMED);
         }
 
         void record(Node seen, Status status, Map<String, String> mark) {

@@ -97,6 +97,29 @@ class StandaloneIdentityTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void serverOfARemovedNodeIsRejectedAtAnotherNodesAddress(boolean emptied) throws Exception {
+        TestRouter router = fleet.newRouter(addressA.port(), addressB.port())
+                .options(options -> options.withChecks(OPTIONS.checks()))
+                .start();
+        awaitMark(serverA, "a");
+        awaitMark(serverB, "b");
+        router.serve(router.topology().minus("b"));
+        awaitHealthChecks(serverA);
+        if (emptied) {
+            call(serverB, "DEL existing");
+        }
+
+        redirect(addressA, serverB.port());
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> router.awaitRepliesFrom("a")).hasMessageContaining(Verdict.REMOVED_NODE));
+
+        redirect(addressA, serverA.port());
+        await().ignoreExceptions().untilAsserted(() -> router.awaitRepliesFrom("a"));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"FLUSHALL", "DEL " + ReservedKeys.REPLICATION})
     @Tag("long")
     void lostMarkIsRestored(String command) throws Exception {
