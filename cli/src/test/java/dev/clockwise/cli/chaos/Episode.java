@@ -104,7 +104,22 @@ final class Episode {
         return initialRevision.topology().databases();
     }
 
+    /** The kernel retransmits a dead router's writes long after a partition, which would add them to this episode's data. */
+    private void closeOrphanedConnections() throws Exception {
+        for (Machine router : testbed.routers) {
+            for (String address : testbed.network.orphanedSockets(router)) {
+                for (Machine server : testbed.backend.servers) {
+                    if (testbed.callServer(server, "CLIENT KILL ADDR " + address)
+                            .equals(":1\r\n")) {
+                        testbed.timeline.add(server + " closes an orphaned connection of " + router);
+                    }
+                }
+            }
+        }
+    }
+
     private void resetData() throws Exception {
+        closeOrphanedConnections();
         for (Machine spare : testbed.backend.spares(source.current())) {
             testbed.callServer(spare, "FLUSHALL");
         }

@@ -100,6 +100,14 @@ final class VirtualNetwork {
         return Set.copyOf(dropped);
     }
 
+    /** Returns the local {@code IP:PORT} of each socket that is closed, but whose data the machine may still retransmit. */
+    List<String> orphanedSockets(Machine machine) throws IOException, InterruptedException {
+        return run("nsenter --net --target " + machine.namespacePid() + " ss -Htn state fin-wait-1", "")
+                .lines()
+                .map(line -> line.split(" +", -1)[2].replaceAll("\\[::ffff:|]", ""))
+                .toList();
+    }
+
     private void applyRules() throws IOException, InterruptedException {
         String rules = dropped().stream()
                 .map(link -> "iifname " + interfaceOf(link.from()) + " oifname " + interfaceOf(link.to()) + " drop\n")
@@ -114,7 +122,7 @@ final class VirtualNetwork {
                 """.formatted(rules));
     }
 
-    private static void run(String command, String input) throws IOException, InterruptedException {
+    private static String run(String command, String input) throws IOException, InterruptedException {
         Process process = new ProcessBuilder("sh", "-c", command)
                 .redirectErrorStream(true)
                 .start();
@@ -125,5 +133,6 @@ final class VirtualNetwork {
         if (process.waitFor() != 0) {
             throw new IOException(command + " failed: " + output);
         }
+        return output;
     }
 }
