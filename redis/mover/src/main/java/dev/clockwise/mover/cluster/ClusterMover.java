@@ -70,6 +70,9 @@ public final class ClusterMover {
     private final boolean cancelOnly;
     private final Set<String> reportedNotices = new HashSet<>();
 
+    /** The slots that were found open. Closing one can complete a migration that is not part of the goal. */
+    private final Set<Integer> recoveredSlots = new HashSet<>();
+
     private SlotGoal goal;
 
     /** The servers that are checked for a {@code move --cancel} process. */
@@ -206,6 +209,7 @@ public final class ClusterMover {
             requireNoOtherMover(snapshot);
         }
         if (!snapshot.openSlots().isEmpty()) {
+            recoveredSlots.addAll(snapshot.openSlots());
             noticeOnce("closing the open slot " + snapshot.openSlots().get(0));
             keyMigration.closeOpenSlot(snapshot.openSlots().get(0), snapshot, goal);
             idleRounds = snapshot.openSlots().size() > 1
@@ -218,6 +222,11 @@ public final class ClusterMover {
     }
 
     private Optional<Status> advance(ClusterSnapshot snapshot) {
+        // The goal names shards by address. Pursuing an outdated one would move slots that no preflight check covered.
+        if (!goal.matchesExcept(recoveredSlots, snapshot)) {
+            throw new MoveException("the slot owners no longer match the plan, because a primary has changed its"
+                    + " address or another tool has moved slots: check that the command still names the right nodes");
+        }
         List<String> joining = goal.joining(snapshot);
         List<SlotTransfer> transfers = goal.transfers(snapshot);
         List<String> leaving = goal.leaving(snapshot);

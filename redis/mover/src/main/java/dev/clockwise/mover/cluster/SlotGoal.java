@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -91,9 +92,15 @@ public record SlotGoal(
      * Returns whether every slot is on its initial or target shard. If not, the cluster was changed by something else.
      */
     public boolean matches(ClusterSnapshot snapshot) {
+        return matchesExcept(Set.of(), snapshot);
+    }
+
+    /** Like {@link #matches}, but accepts any owner for the given slots. */
+    boolean matchesExcept(Set<Integer> ignoredSlots, ClusterSnapshot snapshot) {
         List<String> initialOwners = resolvePrimaries(before, snapshot);
         List<String> targetOwners = resolvePrimaries(target, snapshot);
         return IntStream.range(0, ClusterView.SLOTS)
+                .filter(slot -> !ignoredSlots.contains(slot))
                 .allMatch(slot -> initialOwners
                                 .get(slot)
                                 .equals(snapshot.owner(slot).server())

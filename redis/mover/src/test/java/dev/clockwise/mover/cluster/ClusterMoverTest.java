@@ -6,12 +6,16 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.testing.TestFleet;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The mover against a real cluster. Its deadline is tested on a virtual clock. */
 @Tag("long")
 class ClusterMoverTest implements ClusterMover.Listener {
+    private static final int BUS_PORT_OFFSET = 10_000;
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -66,6 +71,59 @@ class ClusterMoverTest implements ClusterMover.Listener {
 
         assertThat(SlotMoveFixture.run(replica, "DEBUG LOADAOF", "DBSIZE")).isEqualTo(":0");
         assertThat(SlotMoveFixture.run(primary, "GET {b}key")).isEqualTo("old");
+    }
+
+    @Test
+    void stopsWhenPrimariesHaveSwappedAddresses() throws Exception {
+        LocalCluster servers = fleet.startCluster(2, 0);
+        LocalRedis first = servers.primaries().get(0);
+        LocalRedis second = servers.primaries().get(1);
+        ClusterOperator operator = new ClusterOperator(servers.name());
+        SlotGoal goal = operator.planWeight(second, "1.002");
+        Path firstConfig = saveSwappedConfig(first, second);
+        Path secondConfig = saveSwappedConfig(second, first);
+        servers.close();
+
+        try (LocalRedis movedFirst = startMember(second.port(), firstConfig);
+                LocalRedis movedSecond = startMember(first.port(), secondConfig)) {
+            ClusterMover.Result result = operator.runUnchecked(goal);
+
+            assertThat(result.slots()).isZero();
+            assertThat(result.status()).isEqualTo(ClusterMover.Status.FAILED);
+            assertThat(result.problem()).contains("changed its address");
+            operator.move(operator.planWeight(movedSecond, "1.002"), Throttle.DEFAULT);
+            // 16,384 slots / 2.002 = 8,183.8.
+            assertThat(ClusterNodes.view(movedFirst).self().slotCount()).isBetween(8183, 8184);
+        }
+    }
+
+    @Test
+    void doesNotUndoAnotherResharding() throws Exception {
+        LocalCluster servers = fleet.startCluster(2, 0);
+        ClusterOperator operator = new ClusterOperator(servers.name());
+        SlotGoal goal = operator.planWeight(servers.primaries().get(1), "1.002");
+        operator.move(operator.planWeight(servers.primaries().get(0), "1.002"), Throttle.DEFAULT);
+
+        ClusterMover.Result result = operator.runUnchecked(goal);
+
+        assertThat(result.slots()).isZero();
+        assertThat(result.problem()).contains("another tool");
+    }
+
+    /** Saves a copy of a member's {@code nodes.conf} in which it has swapped addresses with the other member. */
+    private Path saveSwappedConfig(LocalRedis member, LocalRedis other) throws IOException {
+        ClusterNodes.ask(member, "CLUSTER SAVECONFIG");
+        String swapped = Pattern.compile(":(\\d+)@\\d+")
+                .matcher(Files.readString(member.directory().resolve("nodes.conf")))
+                .replaceAll(address -> {
+                    int port = Integer.parseInt(address.group(1)) == member.port() ? other.port() : member.port();
+                    return ":" + port + "@" + (port + BUS_PORT_OFFSET);
+                });
+        return Files.writeString(fleet.folder().resolve(member.port() + ".conf"), swapped);
+    }
+
+    private static LocalRedis startMember(int port, Path config) throws IOException, InterruptedException {
+        return LocalRedis.start(port, "--cluster-enabled", "yes", "--cluster-config-file", config.toString());
     }
 
     @Override

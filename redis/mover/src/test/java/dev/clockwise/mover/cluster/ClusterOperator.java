@@ -37,6 +37,12 @@ record ClusterOperator(String name) implements ClusterMover.Listener {
         assertThat(result.status()).as("%s", result).isEqualTo(ClusterMover.Status.MOVED);
     }
 
+    /** Runs the mover as if the preflight checks had passed earlier. */
+    ClusterMover.Result runUnchecked(SlotGoal goal) {
+        return withClient(cluster ->
+                ClusterMover.forGoal(goal, cluster, Throttle.DEFAULT, 0, this).run());
+    }
+
     ClusterMover.Result cancel() {
         return withClient(cluster -> ClusterMover.forCancel(null, cluster, this).run());
     }

@@ -175,6 +175,7 @@ class DrainedSourceTest {
         final LocalRedis observer;
         final SlotMoveFixture lastSlot;
         final List<Integer> sourceSlotsAtWaits = new ArrayList<>();
+        private final int firstSourceSlot;
         boolean sourceIsIsolated;
         private boolean stalled;
 
@@ -183,8 +184,9 @@ class DrainedSourceTest {
             source = startServer(binary);
             target = startServer(binary);
             observer = startServer(binary);
-            addSlots(target, 0, SLOT - sourceSlots);
-            addSlots(source, SLOT - sourceSlots + 1, SLOT);
+            firstSourceSlot = SLOT - sourceSlots + 1;
+            addSlots(target, 0, firstSourceSlot - 1);
+            addSlots(source, firstSourceSlot, SLOT);
             addSlots(observer, SLOT + 1, ClusterView.SLOTS - 1);
             formCluster();
             run(observer, "SET a unrelated");
@@ -216,7 +218,9 @@ class DrainedSourceTest {
                     "cluster://" + server(target), UnaryOperator.identity(), this, cluster -> {
                         List<String> owners = new ArrayList<>(Collections.nCopies(ClusterView.SLOTS, server(observer)));
                         Collections.fill(owners.subList(0, SLOT + 1), server(target));
-                        SlotGoal goal = new SlotGoal(null, owners, owners, Map.of(), joiners, leavers);
+                        List<String> before = new ArrayList<>(owners);
+                        Collections.fill(before.subList(firstSourceSlot, SLOT + 1), server(source));
+                        SlotGoal goal = new SlotGoal(null, before, owners, Map.of(), joiners, leavers);
                         return ClusterMover.forGoal(goal, cluster, Throttle.DEFAULT, 0, lastSlot)
                                 .run();
                     });
