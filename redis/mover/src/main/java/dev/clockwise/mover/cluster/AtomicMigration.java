@@ -159,7 +159,8 @@ final class AtomicMigration {
         return found;
     }
 
-    private boolean isBusy(ClusterMember node) {
+    /** Returns whether a migration that this node started is running. */
+    boolean isBusy(ClusterMember node) {
         List<Map<String, Value>> tasks = tasks(node);
         if (migrationCommand(node).equals(REDIS_COMMAND)
                 && !tasks.isEmpty()

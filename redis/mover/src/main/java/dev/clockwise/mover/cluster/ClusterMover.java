@@ -150,6 +150,16 @@ public final class ClusterMover {
         lockHeld = true;
     }
 
+    /** Fails if a server is running an atomic migration, which continues after its mover is killed. */
+    void requireNoRunningMigration(ClusterSnapshot snapshot) {
+        for (ClusterMember primary : snapshot.primaries()) {
+            if (atomicMigration.isBusy(primary)) {
+                throw new MoveException(primary.server() + " is still migrating slots for an earlier move: wait for"
+                        + " it or stop it with --cancel, and then run the command again");
+            }
+        }
+    }
+
     /** Stops the move after the current slot. Slots that have moved stay on their new owners. */
     public void stop() {
         throttle.stop();
@@ -223,9 +233,10 @@ public final class ClusterMover {
 
     private Optional<Status> advance(ClusterSnapshot snapshot) {
         // The goal names shards by address. Pursuing an outdated one would move slots that no preflight check covered.
+        // A mismatch can be transient, for example while a new node's host name does not resolve.
         if (!goal.matchesExcept(recoveredSlots, snapshot)) {
-            throw new MoveException("the slot owners no longer match the plan, because a primary has changed its"
-                    + " address or another tool has moved slots: check that the command still names the right nodes");
+            throw MoveException.retryable("the slot owners no longer match the plan (a primary may have changed its"
+                    + " address, or another tool has moved slots): check that the command still names the right nodes");
         }
         List<String> joining = goal.joining(snapshot);
         List<SlotTransfer> transfers = goal.transfers(snapshot);

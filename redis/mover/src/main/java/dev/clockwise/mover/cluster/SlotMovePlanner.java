@@ -105,6 +105,10 @@ public final class SlotMovePlanner {
     /** Takes the move lock, checks that the plan still applies, and records it. The mover may then run. */
     public void begin(Plan plan, ClusterMover mover, boolean force) {
         mover.acquireLock(plan.snapshot(), force);
+        if (!plan.resumed()) {
+            // The migration would invalidate the new plan, whose record replaces the one needed for a reversal.
+            mover.requireNoRunningMigration(plan.snapshot());
+        }
         requireUnchanged(plan);
         record(plan, false, ClusterSeeds.change(uri, plan.missingSeeds(), List.of()));
     }

@@ -1,11 +1,14 @@
 package dev.clockwise.mover.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.OtherServers;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -108,6 +111,47 @@ class ClusterMoverTest implements ClusterMover.Listener {
 
         assertThat(result.slots()).isZero();
         assertThat(result.problem()).contains("another tool");
+        assertThat(result.duration())
+                .as("virtual time, in case the mismatch is transient")
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(90));
+    }
+
+    @Test
+    void reversalKeepsTheRecordWhileADeadMoversMigrationRuns() throws Exception {
+        LocalCluster servers = fleet.startCluster(OtherServers.valkey(), 2, 0, "--rdb-key-save-delay", "600000000");
+        LocalRedis source = servers.primaries().get(0);
+        LocalRedis target = servers.primaries().get(1);
+        ClusterOperator operator = new ClusterOperator(servers.name());
+        SlotGoal goal = operator.planWeight(target, "1.002");
+        Path file = ClusterMoveRecord.file(fleet.folder(), servers.name());
+        new ClusterMoveRecord(goal, false).write(file);
+        int slot = goal.transfers(operator.snapshot()).get(0).slots().get(0);
+        // The migration waits for the delayed save.
+        SlotMoveFixture.run(
+                source,
+                "SET {b}key value",
+                "BGSAVE",
+                "CLUSTER MIGRATESLOTS SLOTSRANGE " + slot + " " + slot + " NODE " + ClusterNodes.id(target));
+        try {
+            assertThatThrownBy(() -> beginReversal(servers)).hasMessageContaining("still migrating");
+            assertThat(ClusterMoveRecord.read(file).orElseThrow().goal()).isEqualTo(goal);
+        } finally {
+            SlotMoveFixture.run(source, "BGSAVE CANCEL");
+        }
+
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(beginReversal(servers).goal().transfers(operator.snapshot()))
+                        .containsExactly(new SlotTransfer(
+                                ClusterNodes.server(target), ClusterNodes.server(source), List.of(slot))));
+    }
+
+    private SlotMovePlanner.Plan beginReversal(LocalCluster servers) {
+        return ClusterClient.withCluster(servers.name(), UnaryOperator.identity(), cluster -> {
+            SlotMovePlanner planner = new SlotMovePlanner(cluster, servers.name(), fleet.folder(), null);
+            SlotMovePlanner.Plan plan = planner.plan(null);
+            planner.begin(plan, ClusterMover.forGoal(plan.goal(), cluster, Throttle.DEFAULT, 0, this), false);
+            return plan;
+        });
     }
 
     /** Saves a copy of a member's {@code nodes.conf} in which it has swapped addresses with the other member. */

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Plans and runs moves of the cluster with this name, on the real clock. */
+/** Plans and runs moves of the cluster with this name, by default on the real clock. */
 record ClusterOperator(String name) implements ClusterMover.Listener {
     ClusterSnapshot snapshot() {
         return withClient(cluster -> cluster.settledSnapshot(List.of()));
@@ -37,10 +37,14 @@ record ClusterOperator(String name) implements ClusterMover.Listener {
         assertThat(result.status()).as("%s", result).isEqualTo(ClusterMover.Status.MOVED);
     }
 
-    /** Runs the mover as if the preflight checks had passed earlier. */
+    /** Runs the mover on a virtual clock, as if the preflight checks had passed earlier. */
     ClusterMover.Result runUnchecked(SlotGoal goal) {
-        return withClient(cluster ->
-                ClusterMover.forGoal(goal, cluster, Throttle.DEFAULT, 0, this).run());
+        return ClusterClient.withCluster(
+                name,
+                UnaryOperator.identity(),
+                new VirtualClock(),
+                cluster -> ClusterMover.forGoal(goal, cluster, Throttle.DEFAULT, 0, this)
+                        .run());
     }
 
     ClusterMover.Result cancel() {
