@@ -159,7 +159,7 @@ final class AtomicMigration {
         return found;
     }
 
-    /** Returns whether a migration that this node started is running. */
+    /** Returns whether a migration that this node started is running. Also cancels a failed Redis migration. */
     boolean isBusy(ClusterMember node) {
         List<Map<String, Value>> tasks = tasks(node);
         if (migrationCommand(node).equals(REDIS_COMMAND)
