@@ -408,8 +408,7 @@ class IntoClusterTest {
             ask(primary, "CONFIG SET maxmemory-policy allkeys-lru");
             ask(primary, "CONFIG SET maxmemory 1");
             await().until(() -> ask(primary, "DBSIZE").equals("0"));
-            ask(primary, "CONFIG SET maxmemory 0");
-            ask(primary, "CONFIG SET maxmemory-policy noeviction");
+            ask(primary, "CONFIG SET maxmemory 1gb");
         }
         ask(cluster.primaries().get(0), "SET {b} v");
     }

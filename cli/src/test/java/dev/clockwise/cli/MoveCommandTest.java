@@ -322,7 +322,7 @@ class MoveCommandTest {
         ask(firstServer, "SET k1 original");
         assertThat(run(1, "move --reverse").text()).contains("warning (not-empty)");
         ask(secondServer, "FLUSHALL");
-        assertThat(run(1, "move --reverse --yes").text()).contains("risk (not-empty)", "restarted or flushed");
+        assertThat(run(1, "move --reverse --yes").text()).contains("risk (not-empty)", "was flushed after the cutover");
     }
 
     @Test

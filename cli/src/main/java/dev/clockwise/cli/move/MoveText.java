@@ -266,13 +266,7 @@ final class MoveText {
                             + "; keep the old servers until you have checked the cluster, and run the same command again to finish");
         } else if (outcome.originalsKept()) {
             terminal.warn("warning: " + outcome.problem());
-            terminal.warn("Do not delete anything yet. For the recovery steps, see the section "
-                    + "\"A new server has lost its keys\" in docs/guides/failures.md.");
-            if (outcome.revision().topology().databases() > 1) {
-                terminal.warn(
-                        "A FLUSHDB in any database has this effect. If an application has only cleared its cache, finish with "
-                                + MoveCommandLine.of(location, credentials, "--cancel --force"));
-            }
+            LossAdvice.lines(outcome.loss(), location, credentials).forEach(terminal::warn);
         } else if (outcome.problem() != null) {
             String remedy = outcome.needsForce() ? "--cancel --force" : "--cancel";
             switch (outcome.status()) {

@@ -3,13 +3,23 @@ package dev.clockwise.cli.options;
 import dev.clockwise.topology.text.Formatting;
 import org.jspecify.annotations.Nullable;
 
-/** Formats the {@code clockwise move} commands that messages suggest. */
+/** Formats the commands that messages about moves suggest. */
 public final class MoveCommandLine {
     private MoveCommandLine() {}
 
     /** Returns a {@code clockwise move} command line that connects like the current one, but reveals no secrets. */
     public static String of(@Nullable TopologyLocation location, NodeCredentialOptions credentials, String option) {
-        return "clockwise move" + (location == null ? "" : " -t " + Formatting.shellQuote(location.toArgument()))
+        return format("clockwise move", location, credentials, option);
+    }
+
+    /** Like {@link #of}, for {@code clockwise topology rollback}. */
+    public static String rollback(TopologyLocation location, NodeCredentialOptions credentials, long version) {
+        return format("clockwise topology rollback", location, credentials, Long.toString(version));
+    }
+
+    private static String format(
+            String command, @Nullable TopologyLocation location, NodeCredentialOptions credentials, String option) {
+        return command + (location == null ? "" : " -t " + Formatting.shellQuote(location.toArgument()))
                 + credentials.toArguments() + " " + option
                 + (location != null && location.isRedacted()
                         ? "  # add the credentials and parameters of the URI"

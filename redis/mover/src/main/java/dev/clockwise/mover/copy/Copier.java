@@ -11,6 +11,7 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.key.Key;
 import dev.clockwise.mover.key.KeyLocator;
 import dev.clockwise.mover.server.AbortSignal;
+import dev.clockwise.mover.server.AsyncLoops;
 import dev.clockwise.mover.throttle.BatchSizer;
 import dev.clockwise.mover.throttle.CopyRateLimiter;
 import dev.clockwise.mover.throttle.CopyTime;
@@ -294,6 +295,14 @@ public final class Copier implements AutoCloseable {
      * @return whether the copy is complete; false if big keys have changed and need a write pause first
      */
     public CompletableFuture<Boolean> finish() {
+        return finish(AsyncLoops::done);
+    }
+
+    /**
+     * Like {@link #finish()}, but waits for a task when the set of {@link #databases} is final. The last check for
+     * flushes of the targets follows that task.
+     */
+    public CompletableFuture<Boolean> finish(Supplier<CompletableFuture<?>> beforeLastCheck) {
         return runStep(() -> {
             overrideBatchSize(BatchSizer.URGENT_BATCH_MICROS);
             sources.all().forEach(CopySource::resetSample);
@@ -305,18 +314,24 @@ public final class Copier implements AutoCloseable {
                     .thenCompose(sources::addAndCopy)
                     .thenCompose(unused -> estimateCopyNanos(pendingBigKeys()) > 2 * MAX_BIG_COPY_IN_HOLD_NANOS
                             ? completedFuture(false)
-                            : finishBigAndCompare());
+                            : finishBigAndCompare(beforeLastCheck));
         });
     }
 
-    private CompletableFuture<Boolean> finishBigAndCompare() {
+    private CompletableFuture<Boolean> finishBigAndCompare(Supplier<CompletableFuture<?>> beforeLastCheck) {
         return sources.runConcurrently(source -> source.bigKeys().copyAll().thenCompose(unused -> {
                     Set<Key> keys = source.sample().keys();
                     keys.removeIf(source.bigKeys()::isBig);
                     return new CopyVerifier(source).compare(keys);
                 }))
-                .thenCompose(same -> checkTargets())
+                .thenCompose(same -> beforeLastCheck.get())
+                .thenCompose(ready -> checkTargets())
                 .thenApply(checked -> pendingBigKeys().isEmpty());
+    }
+
+    /** Returns the databases that have been copied so far. */
+    public List<Integer> databases() {
+        return List.copyOf(sources.databases());
     }
 
     /** Returns the estimated duration of {@link #finish}, as of the last step. */

@@ -7,6 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.mover.server.TargetCluster;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.Sha1;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * Marks the keys in a Redis Cluster as one fleet's unfinished copy, which a mover of that fleet may delete (rule I4 in
  * docs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
  *
- * <p>A full cache may evict that key, so the claim is also recorded as a comment in the script cache, which is not
+ * <p>An {@code allkeys-*} policy may evict that key, so the claim is also recorded as a comment in the script cache, which is not
  * subject to eviction. A script cannot be deleted, so a second script revokes it and all earlier claims. On a
  * standalone target, the fence is the claim, and has the same backup.
  *
@@ -86,7 +87,7 @@ public record CopyClaim(String fleet, long version) {
             List<Value> exists = reply instanceof Value.Values found ? found.values() : List.of();
             int newest = exists.lastIndexOf(new Value.Number(1));
             boolean isClaim = newest % 2 == 0; // revocations have odd indexes
-            return isClaim && info.number("evicted_keys") > 0
+            return isClaim && EvictionScope.mayHaveEvictedAnyKey(info)
                     ? Optional.of(candidates.get(newest / 2))
                     : Optional.empty();
         });
@@ -102,7 +103,7 @@ public record CopyClaim(String fleet, long version) {
         return holder.send(command("SCRIPT", "LOAD", revocation()));
     }
 
-    /** The text changes with a flush or a failover, after which the server's keys may be someone else's. */
+    /** The text changes with a counted flush or a failover, after which the server's keys may be someone else's. */
     private String script(InfoReply info) {
         return String.join(
                 " ",

@@ -1,24 +1,36 @@
 package dev.clockwise.mover.history;
 
+import static dev.clockwise.wire.reply.RespConversions.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.history.CutoverMarkers.Listing;
+import dev.clockwise.mover.history.CutoverMarkers.Marker;
+import dev.clockwise.mover.history.OwnerLoss.Cause;
+import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * What the servers record about a cutover, so that any later process can finish its cleanup safely.
  *
- * <p>With one database, the fence is the whole record, because it is flushed together with the keys. With several, a
- * FLUSHDB removes either without the other. The mover then also loads comments into each server's script cache, which
- * survives flushes and evictions. They contain the server's flush counters, so a flush makes their lookup fail.
+ * <p>The evidence that a server has kept its keys is a {@linkplain CutoverMarkers marker} in each copied database.
+ * Command statistics are no such evidence: Redis 7.4 and newer count a flush only after they have freed its memory, and
+ * never if its client has disconnected by then. The fence is none either, because routers recreate it.
+ *
+ * <p>Two comments in the script cache, which survives flushes and evictions, explain a missing marker. One has the run
+ * ID, and distinguishes a flush from a restart. The other has the flush count, and distinguishes an eviction from a
+ * counted flush on a server that may evict any key.
  *
  * @param databases the fleet's database count
  * @param holdVersion the version that paused commands for the cutover
@@ -31,72 +43,157 @@ public record CutoverRecord(int databases, long holdVersion) {
         return new CutoverRecord(hold.topology().databases(), hold.version());
     }
 
-    /** Returns how often a server has run commands that can discard its keys. */
-    public static long flushCount(InfoReply commandStats) {
-        return FLUSH_COMMANDS.stream()
-                .mapToLong(command -> commandStats.number("cmdstat_" + command))
-                .sum();
+    /**
+     * Writes the record. The caller must verify afterward that the server has not been flushed since the copy began.
+     *
+     * @param copied the databases to mark, in addition to database 0
+     * @param info a reply to {@code INFO all} from this connection
+     */
+    public CompletableFuture<?> write(AsyncNodeClient server, Collection<Integer> copied, InfoReply info) {
+        // A server may forbid SCRIPT LOAD. A missing marker then always counts as a loss.
+        return CompletableFuture.allOf(
+                CutoverMarkers.write(server, copied, markerFor(info)),
+                server.send(command("SCRIPT", "LOAD", runComment(info))),
+                server.send(command("SCRIPT", "LOAD", flushComment(info))));
     }
 
-    /** Returns whether a flush of the fleet's keys always removes the fence too, and vice versa. */
-    public boolean isFenceSufficient() {
-        return databases == 1;
+    /** Like {@link #write}, but first reads the server's {@code INFO}. */
+    public CompletableFuture<?> writeWithCurrentInfo(AsyncNodeClient server, Collection<Integer> copied) {
+        return server.info("all").thenCompose(info -> write(server, copied, info));
+    }
+
+    /** Fails if a server has counted a flush or {@code SWAPDB} since it returned {@code initial}. */
+    public static CompletableFuture<?> requireSameFlushCount(AsyncNodeClient server, InfoReply initial) {
+        return server.info("commandstats").thenAccept(stats -> {
+            if (flushCount(stats) != flushCount(initial)) {
+                throw MoveException.retryable(
+                        AsyncNodeClient.describe(server.node()) + " was flushed, or has run SWAPDB");
+            }
+        });
+    }
+
+    /** Returns why a new owner may have lost keys since the cutover, or empty if it is known to have kept them. */
+    public CompletableFuture<Optional<OwnerLoss>> findLoss(AsyncNodeClient owner) {
+        CompletableFuture<Listing> markers = CutoverMarkers.readListed(owner);
+        return owner.info("server")
+                .thenCombine(markers, (info, listing) -> isComplete(listing, markerFor(info)))
+                .thenCompose(complete -> complete
+                        ? completedFuture(Optional.empty())
+                        : explainMissingMarker(owner, !markers.join().listed().isEmpty()));
+    }
+
+    private static boolean isComplete(Listing listing, Marker expected) {
+        return !listing.listed().isEmpty()
+                && listing.listed().stream().map(listing.found()::get).allMatch(expected::equals);
+    }
+
+    private CompletableFuture<Optional<OwnerLoss>> explainMissingMarker(AsyncNodeClient owner, boolean hasList) {
+        return owner.info("all").thenCompose(info -> {
+            CompletableFuture<Boolean> sameRun = exists(owner, runComment(info));
+            CompletableFuture<Boolean> sameFlushCount = exists(owner, flushComment(info));
+            CompletableFuture<Boolean> fenced = owner.hasFenceSinceRestart(holdVersion);
+            return CompletableFuture.allOf(sameRun, sameFlushCount, fenced)
+                    .thenCombine(
+                            CutoverMarkers.readAll(owner, databases),
+                            (answered, markers) -> new Observation(
+                                            info,
+                                            markers,
+                                            hasList,
+                                            sameRun.join(),
+                                            sameFlushCount.join(),
+                                            fenced.join())
+                                    .findCause(markerFor(info))
+                                    .map(cause -> new OwnerLoss(owner.node(), cause, markers.isEmpty())));
+        });
     }
 
     /**
-     * Writes the record during the hold. Fails if the server has been flushed, or has run SWAPDB, since
-     * {@code initialStats}.
+     * The state of an owner whose markers are incomplete.
+     *
+     * @param hasList whether database 0 lists the marked databases
+     * @param hasRunComment whether this process has loaded the cutover's comments
+     * @param hasFence whether the fence has the cutover's version and this process's run ID
      */
-    public CompletableFuture<?> write(AsyncNodeClient server, InfoReply initialStats) {
-        return CompletableFuture.allOf(
-                server.info("commandstats").thenAccept(stats -> {
-                    if (flushCount(stats) != flushCount(initialStats)) {
-                        throw MoveException.retryable(
-                                AsyncNodeClient.describe(server.node()) + " was flushed, or has run SWAPDB");
-                    }
-                }),
-                server.execute("SCRIPT", "LOAD", intactComment(initialStats)),
-                server.execute("SCRIPT", "LOAD", participantComment(initialStats)));
+    private record Observation(
+            InfoReply info,
+            Map<Integer, Marker> markers,
+            boolean hasList,
+            boolean hasRunComment,
+            boolean hasSameFlushCount,
+            boolean hasFence) {
+
+        Optional<Cause> findCause(Marker expected) {
+            boolean tookPart = hasRunComment || markers.containsValue(expected);
+            boolean markedByThisProcess =
+                    markers.values().stream().anyMatch(marker -> marker.runId().equals(expected.runId()));
+            if (!tookPart) {
+                return Optional.of(markedByThisProcess || hasFence ? Cause.UNKNOWN : causeOfNewProcess());
+            }
+            if (markers.values().stream().anyMatch(marker -> marker.version() > expected.version())) {
+                return Optional.of(Cause.UNKNOWN); // a later move has overwritten the markers
+            }
+            boolean cleanupFinished = !hasList && expected.equals(markers.get(0));
+            if (hasSameFlushCount && (cleanupFinished || EvictionScope.mayHaveEvictedAnyKey(info))) {
+                return Optional.empty();
+            }
+            return Optional.of(cleanupFinished ? Cause.UNKNOWN : Cause.FLUSHED);
+        }
+
+        private Cause causeOfNewProcess() {
+            if (info.number("cmdstat_replicaof") + info.number("cmdstat_slaveof") > 0) {
+                return Cause.FAILED_OVER;
+            }
+            // The same process looks like a new one if both its keys and its script cache were flushed.
+            return markers.isEmpty() && flushCount(info) + info.number("cmdstat_script|flush") > 0
+                    ? Cause.UNKNOWN
+                    : Cause.RESTARTED;
+        }
     }
 
-    /** Returns whether a new owner is known to have had no restart, and no flush of any database, since the cutover. */
-    public CompletableFuture<Boolean> isIntact(AsyncNodeClient owner) {
-        return owner.hasFenceSinceRestart(holdVersion)
-                .thenCompose(fenced -> !fenced || isFenceSufficient()
-                        ? completedFuture(fenced)
-                        : owner.info("commandstats").thenCompose(stats -> exists(owner, intactComment(stats))));
-    }
-
-    /** Returns whether a source may still have originals, whatever its fence says. */
+    /** Returns whether a source may still have originals outside database 0, even if its fence has been flushed. */
     public CompletableFuture<Boolean> awaitsCleanup(AsyncNodeClient source) {
-        return isFenceSufficient()
+        return databases == 1
                 ? completedFuture(false)
-                : source.info("commandstats")
-                        .thenCompose(stats -> exists(source, participantComment(stats)))
-                        .thenCombine(
-                                exists(source, comment("cleaned")), (participant, cleaned) -> participant && !cleaned);
+                : CutoverMarkers.readAll(source, databases)
+                        .thenApply(markers -> markers.tailMap(1).values().stream()
+                                .anyMatch(marker -> marker.version() == holdVersion));
     }
 
-    /** Records that a source has no originals left. */
-    public CompletableFuture<?> markCleaned(AsyncNodeClient source) {
-        return isFenceSufficient() ? completedFuture(null) : source.execute("SCRIPT", "LOAD", comment("cleaned"));
+    /**
+     * Deletes the markers outside database 0 after a cleanup, so that they do not count as keys.
+     *
+     * @param firstVersion older markers are kept, because they may still protect the originals of an earlier move
+     */
+    public CompletableFuture<?> deleteMarkers(AsyncNodeClient server, long firstVersion) {
+        return databases == 1
+                ? completedFuture(null)
+                : CutoverMarkers.readAll(server, databases).thenCompose(markers -> {
+                    markers.values().removeIf(marker -> marker.version() < firstVersion);
+                    return CutoverMarkers.delete(server, List.copyOf(markers.keySet()));
+                });
     }
 
-    private String intactComment(InfoReply stats) {
-        return comment("flushes " + flushCount(stats));
+    private Marker markerFor(InfoReply info) {
+        return new Marker(holdVersion, info.runId().orElse("unknown"));
     }
 
-    /** After a FLUSHALL, the server has no originals, and its keys may be someone else's. */
-    private String participantComment(InfoReply stats) {
-        return comment("participant " + stats.number("cmdstat_flushall"));
+    private static long flushCount(InfoReply commandStats) {
+        return FLUSH_COMMANDS.stream()
+                .mapToLong(name -> commandStats.number("cmdstat_" + name))
+                .sum();
     }
 
-    private String comment(String state) {
-        return "-- cutover " + holdVersion + " " + state;
+    private String runComment(InfoReply info) {
+        return "-- cutover " + holdVersion + " run " + markerFor(info).runId();
+    }
+
+    private String flushComment(InfoReply info) {
+        return "-- cutover " + holdVersion + " flushes " + flushCount(info);
     }
 
     private static CompletableFuture<Boolean> exists(AsyncNodeClient server, String script) {
-        return server.execute("SCRIPT", "EXISTS", Sha1.hex(script.getBytes(UTF_8)))
-                .thenApply(reply -> RespConversions.listOf(reply).contains(new Value.Number(1)));
+        return server.send(command("SCRIPT", "EXISTS", Sha1.hex(script.getBytes(UTF_8))))
+                .thenApply(reply -> !(reply instanceof Value.Error)
+                        && RespConversions.listOf(reply).contains(new Value.Number(1)));
     }
 }

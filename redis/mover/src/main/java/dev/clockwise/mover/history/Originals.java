@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
  * The state of a move's originals after its cutover. The cleanup rereads it on the connections that delete.
  *
  * @param statuses the status of each source that was asked
- * @param suspectOwner a sole owner that is unreachable, or may have lost data since the cutover
+ * @param loss the first sole owner that is unreachable, or may have lost data since the cutover
  */
-public record Originals(List<KeyStatus> statuses, Optional<Node> suspectOwner) {
+public record Originals(List<KeyStatus> statuses, Optional<OwnerLoss> loss) {
     /** Asks the new owners, and the sources that are among the given servers. This method blocks. */
     public static Originals read(
             MoveRecord move, List<Node> among, Revision current, UnaryOperator<NodeOptions> options) {
@@ -28,22 +28,22 @@ public record Originals(List<KeyStatus> statuses, Optional<Node> suspectOwner) {
         CutoverRecord cutover = CutoverRecord.of(move.last());
         try (NodeClientFactory factory = NodeClientFactory.open(List.of(), current.version(), options)) {
             List<Node> owners = move.hasSoleOwners() ? servers.targets() : List.of();
-            List<CompletableFuture<Boolean>> intact = owners.stream()
-                    .map(owner -> cutover.isIntact(factory.newClient(owner)).exceptionally(unreachable -> false))
+            List<CompletableFuture<Optional<OwnerLoss>>> losses = owners.stream()
+                    .map(owner -> cutover.findLoss(factory.newClient(owner))
+                            .exceptionally(error -> Optional.of(OwnerLoss.unreachable(owner))))
                     .toList();
-            Optional<Node> suspect = owners.stream()
-                    .filter(owner -> !intact.get(owners.indexOf(owner)).join())
-                    .findFirst();
+            Optional<OwnerLoss> loss =
+                    losses.stream().flatMap(found -> found.join().stream()).findFirst();
             List<CompletableFuture<KeyStatus>> statuses = servers.sources().stream()
                     .filter(node -> asked.stream().anyMatch(NodeClientFactory.hostAndPort(node)::equalsIgnoreCase))
                     .map(factory::newClient)
                     .map(source -> source.readFence()
                             .thenCombine(
                                     cutover.awaitsCleanup(source),
-                                    (fence, awaits) -> KeyStatus.of(move, fence, awaits, suspect.isEmpty()))
+                                    (fence, awaits) -> KeyStatus.of(move, fence, awaits, loss.isEmpty()))
                             .exceptionally(unreachable -> KeyStatus.UNKNOWN))
                     .toList();
-            return new Originals(statuses.stream().map(CompletableFuture::join).toList(), suspect);
+            return new Originals(statuses.stream().map(CompletableFuture::join).toList(), loss);
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ public final class KeyDeleter {
     private final UnaryOperator<PackedStrings> selector;
     private final LongConsumer progress;
     private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
+    private Supplier<CompletableFuture<?>> permits = AsyncLoops::done;
     private long removed;
 
     /**
@@ -58,6 +60,14 @@ public final class KeyDeleter {
         this.rateLimiter = new CopyRateLimiter(clientFactory, throttle);
         this.selector = selector;
         this.progress = progress;
+    }
+
+    /**
+     * Sets a supplier that is called before each batch, and may throw to abort. The batches after that one wait for the
+     * returned future.
+     */
+    public void setPermits(Supplier<CompletableFuture<?>> permits) {
+        this.permits = permits;
     }
 
     /**
@@ -106,6 +116,7 @@ public final class KeyDeleter {
             return null;
         }
         progress.accept(0);
+        scheduler.pauseUntil(permits.get());
         byte[][] command = new byte[1 + Math.min(queue.size(), batchKeys())][];
         command[0] = UNLINK;
         for (int i = 1; i < command.length; i++) {

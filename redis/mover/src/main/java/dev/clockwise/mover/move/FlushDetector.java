@@ -3,80 +3,89 @@ package dev.clockwise.mover.move;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.history.CutoverRecord;
+import dev.clockwise.mover.history.OwnerLoss;
+import dev.clockwise.mover.server.AsyncLoops;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a new owner is flushed after a cutover. Unlike a restart, a flush leaves the mover's connection open.
- * Thread-safe.
- *
- * <p>A server counts as flushed if it has run a command that can discard its keys. If the fleet has one database, the
- * server must also have lost the cutover's fence, because the command may apply to another database. A lost fence alone
- * is not enough, since a cache may evict it.
+ * Polls the new owners' {@link CutoverRecord} while the originals are being deleted. Unlike a restart, a flush leaves
+ * the mover's connection open. A server may answer nothing while it is flushing, so the deletion also waits for a poll
+ * that is overdue. Thread-safe.
  */
 final class FlushDetector {
 
     /** Multiplied by the number of owners, so that the total rate of polls does not grow with the fleet. */
     private static final long POLL_INTERVAL_PER_OWNER_NANOS = 2_000_000;
 
+    /** A poll is overdue after this time plus twice the duration of the fastest poll. */
+    private static final long POLL_GRACE_NANOS = 5_000_000;
+
     private final MoveWaiter waiter;
     private final List<AsyncNodeClient> owners;
     private final CutoverRecord cutover;
-    private final List<Long> initialCounts;
-    private volatile long lastPollNanos;
-    private volatile @Nullable AsyncNodeClient flushedOwner;
+    private CompletableFuture<Void> lastPoll = AsyncLoops.done();
+    private long lastPollNanos;
+    private long fastestPollNanos = Long.MAX_VALUE / 4;
+    private volatile @Nullable OwnerLoss loss;
 
-    /** Records how often each owner has run such commands. Earlier flushes are not detected. */
     FlushDetector(MoveWaiter waiter, List<AsyncNodeClient> owners, CutoverRecord cutover) {
         this.waiter = waiter;
-        this.lastPollNanos = waiter.nanoTime();
         this.owners = owners;
         this.cutover = cutover;
-        this.initialCounts = waiter.awaitAll(owners, FlushDetector::readFlushCount);
     }
 
-    /** Checks each owner once. The future fails if an owner has been flushed or cannot be read. */
-    CompletableFuture<Void> poll() {
-        return CompletableFuture.allOf(IntStream.range(0, owners.size())
-                        .mapToObj(i -> poll(owners.get(i), initialCounts.get(i)))
-                        .toArray(CompletableFuture<?>[]::new))
-                .thenRun(this::failIfDetected);
+    /** Checks each owner once. The future fails if an owner may have lost keys, or cannot be read. */
+    synchronized CompletableFuture<Void> poll() {
+        long startNanos = waiter.nanoTime();
+        lastPollNanos = startNanos;
+        lastPoll = AsyncLoops.concurrently(
+                        owners,
+                        owner -> cutover.findLoss(owner)
+                                .thenAccept(found -> found.ifPresent(detected -> loss = detected)))
+                .thenRun(() -> onAnswered(startNanos));
+        return lastPoll;
     }
 
-    private CompletableFuture<Void> poll(AsyncNodeClient owner, long initialCount) {
-        return readFlushCount(owner)
-                .thenCompose(count ->
-                        count == initialCount ? CompletableFuture.completedFuture(true) : cutover.isIntact(owner))
-                .thenAccept(intact -> {
-                    if (!intact) {
-                        flushedOwner = owner;
-                    }
-                });
-    }
-
-    boolean hasDetectedFlush() {
-        return flushedOwner != null;
-    }
-
-    /** Throws if an earlier poll has detected a flush, and starts another poll if one is due. Does not block. */
-    void checkBeforeBatch() {
+    private synchronized void onAnswered(long startNanos) {
+        fastestPollNanos = Math.min(fastestPollNanos, waiter.nanoTime() - startNanos);
         failIfDetected();
-        if (waiter.nanoTime() - lastPollNanos >= owners.size() * POLL_INTERVAL_PER_OWNER_NANOS) {
-            lastPollNanos = waiter.nanoTime();
+    }
+
+    /**
+     * Starts a poll if one is due, and returns a future that further batches of deletes must wait for. Throws if a poll
+     * has failed. Does not block. At least one {@link #poll} must have completed.
+     */
+    synchronized CompletableFuture<?> permitNextBatch() {
+        failIfDetected();
+        if (lastPoll.isCompletedExceptionally()) {
+            lastPoll.join(); // rethrows the failure
+        }
+        pollIfDue();
+        return waiter.nanoTime() - lastPollNanos > POLL_GRACE_NANOS + 2 * fastestPollNanos
+                ? lastPoll
+                : AsyncLoops.done();
+    }
+
+    /** Starts a poll if the last one has succeeded and the interval has passed. Does not block. */
+    synchronized void pollIfDue() {
+        if (lastPoll.isDone()
+                && !lastPoll.isCompletedExceptionally()
+                && waiter.nanoTime() - lastPollNanos >= owners.size() * POLL_INTERVAL_PER_OWNER_NANOS) {
             CompletableFuture<?> unused = poll();
         }
     }
 
-    private void failIfDetected() {
-        AsyncNodeClient owner = flushedOwner;
-        if (owner != null) {
-            throw new MoveException("node " + owner.node().quotedId() + " was flushed after the cutover");
-        }
+    Optional<OwnerLoss> detectedLoss() {
+        return Optional.ofNullable(loss);
     }
 
-    private static CompletableFuture<Long> readFlushCount(AsyncNodeClient owner) {
-        return owner.info("commandstats").thenApply(CutoverRecord::flushCount);
+    private void failIfDetected() {
+        OwnerLoss detected = loss;
+        if (detected != null) {
+            throw new MoveException(detected.describe());
+        }
     }
 }

@@ -10,6 +10,9 @@ import dev.clockwise.mover.history.CutoverRecord;
 import dev.clockwise.mover.history.KeyStatus;
 import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.mover.history.MoveRecord;
+import dev.clockwise.mover.history.OwnerLoss;
+import dev.clockwise.mover.history.OwnerLoss.Cause;
+import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -20,9 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Deletes the keys that a move has left on servers that do not own them: the originals after a cutover, or the copies
@@ -172,10 +178,10 @@ final class LeftoverRemover {
         }
 
         void run(KnownKeys known, LongPredicate tookPart) {
-            FlushDetector flushDetector =
-                    new FlushDetector(waiter, move.hasSoleOwners() ? reachableOwners() : List.of(), cutover);
-            Optional<MoveException> loss = move.hasSoleOwners() ? findOwnerLoss() : Optional.empty();
+            List<OwnerLoss> losses = findOwnerLosses();
+            boolean mayDelete = losses.stream().allMatch(loss -> scope.forced() && loss.cause() != Cause.UNREACHABLE);
             List<AsyncNodeClient> sources = new ArrayList<>();
+            List<AsyncNodeClient> withOnlyCopies = new ArrayList<>();
             for (AsyncNodeClient source : servers.sources()) {
                 if (isReachable(source)) {
                     long fence = waiter.await(
@@ -185,9 +191,9 @@ final class LeftoverRemover {
                                             source, history, move.last().version()));
                     boolean awaitsCleanup =
                             tookPart.test(fence) || (move.cutOver() && waiter.await(cutover.awaitsCleanup(source)));
-                    KeyStatus status = KeyStatus.of(move, fence, awaitsCleanup, loss.isEmpty());
+                    KeyStatus status = KeyStatus.of(move, fence, awaitsCleanup, mayDelete);
                     if (status == KeyStatus.ONLY_COPIES) {
-                        throw keepOriginals(loss.orElseThrow());
+                        withOnlyCopies.add(source);
                     } else if (status == KeyStatus.LEFTOVERS && mayDeleteAt(source, fence)) {
                         sources.add(source);
                     } else if (status == KeyStatus.UNKNOWN && !move.cutOver() && fence == Fence.NONE) {
@@ -195,12 +201,14 @@ final class LeftoverRemover {
                     }
                 }
             }
-            if (loss.isPresent() && !skipReasons.isEmpty()) { // an unreachable source may have only copies too
-                throw keepOriginals(loss.get());
+            // An unreachable source may have only copies too.
+            if (!withOnlyCopies.isEmpty() || (!mayDelete && !skipReasons.isEmpty())) {
+                throw keepOriginals(losses, withOnlyCopies);
             }
             if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
                 servers.requireOwnData(move.last(), sources);
+                acceptLosses(losses, sources);
                 if (move.hasSoleOwners() && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new Durability(job).ensurePersisted(sources, servers.targets());
@@ -209,7 +217,7 @@ final class LeftoverRemover {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new TargetReplicas(job, reachableOwners()).await();
                 }
-                deleteLeftovers(sources, known, flushDetector);
+                deleteLeftovers(sources, known);
             }
             if (!skipReasons.isEmpty()) {
                 throw new MoveException(skipReasons.get(0));
@@ -246,8 +254,9 @@ final class LeftoverRemover {
 
         private void reportLostFence(AsyncNodeClient server) {
             InfoReply info = waiter.await(server.info("all"));
-            if (info.number("evicted_keys") > 0
-                    || (!cutover.isFenceSufficient() && info.number("cmdstat_flushdb") > 0)) {
+            boolean usesOtherDatabases =
+                    info.databasesInUse(current.databases()).size() > 1;
+            if (EvictionScope.mayHaveEvictedAnyKey(info) || usesOtherDatabases) {
                 String remedy = DeletionScope.of(current).covers(server)
                         ? "run clockwise audit --remove"
                         : "run FLUSHALL there if nothing else uses that server";
@@ -277,61 +286,97 @@ final class LeftoverRemover {
             skipReasons.add(String.valueOf(failure.getMessage()));
         }
 
-        /** Reports a new owner that is unreachable, or has been restarted or flushed since the cutover. */
-        private Optional<MoveException> findOwnerLoss() {
-            return firstUnreachableOwner()
-                    .or(() -> servers.targets().stream()
-                            .filter(owner -> !scope.forced() && !waiter.await(cutover.isIntact(owner)))
-                            .findFirst()
-                            .map(owner ->
-                                    new MoveException("node " + owner.node().quotedId()
-                                            + " seems to have been restarted, flushed or failed over" + FORCE_HINT)));
+        /** Returns the sole owners that are unreachable, or may have lost keys since the cutover. */
+        private List<OwnerLoss> findOwnerLosses() {
+            return waiter
+                    .awaitAll(
+                            soleOwners(),
+                            owner -> unreachable.containsKey(owner)
+                                    ? CompletableFuture.completedFuture(
+                                            Optional.of(OwnerLoss.unreachable(owner.node())))
+                                    : cutover.findLoss(owner))
+                    .stream()
+                    .flatMap(Optional::stream)
+                    .toList();
         }
 
-        private MoveException keepOriginals(MoveException reason) {
-            job.stats().keepOriginals();
-            return reason;
+        private List<AsyncNodeClient> soleOwners() {
+            return move.hasSoleOwners() ? servers.targets() : List.of();
         }
 
-        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known, FlushDetector flushDetector) {
+        /** Renews the record of the owners whose loss {@code --force} has accepted, so that a further loss is detected. */
+        private void acceptLosses(List<OwnerLoss> losses, List<AsyncNodeClient> sources) {
+            if (!losses.isEmpty()) {
+                Set<Integer> databases = servers.databasesInUse(sources, current.databases());
+                waiter.awaitAll(
+                        losses, loss -> cutover.writeWithCurrentInfo(servers.connectionTo(loss.owner()), databases));
+            }
+        }
+
+        private MoveException keepOriginals(List<OwnerLoss> losses, List<AsyncNodeClient> sources) {
+            Optional<MoveException> failure = firstUnreachableOwner();
+            job.stats()
+                    .keepOriginals(
+                            failure.isEmpty() && skipReasons.isEmpty()
+                                    ? new LossAssessor(job, move, servers).assess(losses, sources)
+                                    : LossAssessor.uncounted(losses));
+            return failure.orElseGet(() ->
+                    new MoveException(losses.stream().map(OwnerLoss::describe).collect(Collectors.joining("; "))));
+        }
+
+        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known) {
             job.stats().beginStep(Step.REMOVE);
             List<AsyncNodeClient> owners = move.cutOver() ? servers.targets() : List.of();
             waiter.awaitAll(owners, client -> client.execute("PING"));
             // Reread the topology after connecting. Any later change can detect this mover by its connections.
             publisher.read();
             AtomicLong deleted = new AtomicLong();
+            FlushDetector flushDetector = new FlushDetector(waiter, soleOwners(), cutover);
+            Runnable requireNoFlush = () -> waiter.await(flushDetector.poll());
             waiter.setPeriodicTask(() -> {
                 job.stats().addRemoved(deleted.getAndSet(0));
                 publisher.requireCurrent(stable);
                 servers.keepAlive();
-                CompletableFuture<?> unused = flushDetector.poll(); // covers the waits between batches
+                flushDetector.pollIfDue(); // covers the waits between batches
             });
-            Runnable requireNoFlush = () -> waiter.await(flushDetector.poll());
             try {
-                servers.deleteLeavingKeys(sources, leaving, known, stable, requireNoFlush, batch -> {
-                    deleted.addAndGet(batch);
-                    owners.forEach(LeftoverRemover::requireConnected);
-                    flushDetector.checkBeforeBatch();
-                });
+                servers.deleteLeavingKeys(
+                        sources, leaving, known, stable, requireNoFlush, flushDetector::permitNextBatch, batch -> {
+                            deleted.addAndGet(batch);
+                            owners.forEach(LeftoverRemover::requireConnected);
+                        });
                 requireNoFlush.run();
+            } catch (MoveException e) {
+                Optional<OwnerLoss> loss = flushDetector.detectedLoss();
+                if (loss.isEmpty()) {
+                    throw e;
+                }
+                job.stats().keepOriginals(); // also if the servers cannot be read again
+                List<OwnerLoss> losses = findOwnerLosses();
+                throw keepOriginals(losses.isEmpty() ? List.of(loss.get()) : losses, sources);
             } finally {
                 job.stats().addRemoved(deleted.getAndSet(0));
-                if (flushDetector.hasDetectedFlush()) {
-                    job.stats().keepOriginals();
-                }
             }
-            if (move.cutOver()) {
-                waiter.awaitAll(sources, cutover::markCleaned);
-            } else {
+            if (!move.cutOver()) {
                 CopyClaim claim = CopyClaim.of(move.before(), move.last().version());
                 waiter.awaitAll(sources, claim::revoke);
             }
-            // While originals remain, the new owners must keep the fence that was set for the cutover.
+            markCleaned(sources);
+        }
+
+        private void markCleaned(List<AsyncNodeClient> sources) {
+            // While originals remain, the new owners must keep their markers and their fence.
+            List<AsyncNodeClient> owners = reachableOwners();
+            boolean ownersDone = skipReasons.isEmpty() || !move.cutOver();
+            List<AsyncNodeClient> cleaned = sources.stream()
+                    .filter(client -> ownersDone || !owners.contains(client))
+                    .toList();
             waiter.awaitAll(
-                    sources.stream()
-                            .filter(client -> skipReasons.isEmpty() || !owners.contains(client))
+                    Stream.concat(cleaned.stream(), ownersDone ? owners.stream() : Stream.empty())
+                            .distinct()
                             .toList(),
-                    client -> client.raiseFence(stable.version()));
+                    client -> cutover.deleteMarkers(client, move.cutOver() ? 0 : move.firstVersion()));
+            waiter.awaitAll(cleaned, client -> client.raiseFence(stable.version()));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.copy.Copier;
 import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.history.CutoverRecord;
+import dev.clockwise.mover.server.AsyncLoops;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.mover.server.TargetCluster;
 import dev.clockwise.mover.value.BigKey;
@@ -19,6 +20,7 @@ import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,8 +52,8 @@ final class Move implements Cutover.Copy {
     /** The steps for a target that is a Redis Cluster; null for standalone targets. */
     private final @Nullable ClusterSteps clusterSteps;
 
-    /** Each server's command statistics before the copy. Empty if the {@link CutoverRecord} does not need them. */
-    private final Map<AsyncNodeClient, InfoReply> initialStats = new LinkedHashMap<>();
+    /** Each server's {@code INFO} before the copy. Empty if the target is a cluster, which needs no {@link CutoverRecord}. */
+    private final Map<AsyncNodeClient, InfoReply> initialInfo = new LinkedHashMap<>();
 
     private boolean hasBigKeys;
     private Duration roundTrip = Duration.ZERO;
@@ -127,12 +129,13 @@ final class Move implements Cutover.Copy {
                 waiter::nanoTime, () -> waiter.awaitAll(servers.all(), client -> client.execute("PING")));
         stats.beginStep(Step.COPY);
         waiter.setPeriodicTask(this::reportAndCheckLiveness);
-        if (!CutoverRecord.of(startRevision).isFenceSufficient()) {
-            Iterator<InfoReply> replies = waiter.awaitAll(servers.all(), server -> server.info("commandstats"))
-                    .iterator();
-            servers.all().forEach(server -> initialStats.put(server, replies.next()));
+        if (clusterSteps == null) {
+            Iterator<InfoReply> replies =
+                    waiter.awaitAll(servers.all(), server -> server.info("all")).iterator();
+            servers.all().forEach(server -> initialInfo.put(server, replies.next()));
         }
         waiter.await(copier.copy());
+        waiter.await(writeRecord(startRevision, copier.databases())); // so that the targets' snapshots have markers
         stats.beginStep(Step.COMPARE);
         stats.recordVerification(waiter.await(copier.compare()));
         if (!copier.hasAllNames()) {
@@ -182,13 +185,21 @@ final class Move implements Cutover.Copy {
 
     /** Runs the final copy, and writes the {@link CutoverRecord} concurrently to keep the hold short. */
     private CompletableFuture<Boolean> finishCopy(Revision holding) {
-        CompletableFuture<Boolean> finished = copier.finish();
-        for (Map.Entry<AsyncNodeClient, InfoReply> server : initialStats.entrySet()) {
-            finished = finished.thenCombine(
-                    CutoverRecord.of(holding).write(server.getKey(), server.getValue()),
-                    (complete, written) -> complete);
-        }
-        return finished;
+        List<Integer> databases = copier.databases();
+        CompletableFuture<Void> written = writeRecord(holding, databases);
+        CompletableFuture<Void> unflushed = AsyncLoops.concurrently(
+                initialInfo.entrySet(),
+                server -> CutoverRecord.requireSameFlushCount(server.getKey(), server.getValue()));
+        return copier.finish(() -> copier.databases().equals(databases)
+                        ? written
+                        : written.thenCompose(outdated -> writeRecord(holding, copier.databases())))
+                .thenCombine(unflushed, (complete, checked) -> complete);
+    }
+
+    private CompletableFuture<Void> writeRecord(Revision revision, List<Integer> databases) {
+        return AsyncLoops.concurrently(
+                initialInfo.entrySet(),
+                server -> CutoverRecord.of(revision).write(server.getKey(), databases, server.getValue()));
     }
 
     /** Releases the hold. The copy stays valid, because tracking continues and the move remains in progress. */
@@ -209,6 +220,7 @@ final class Move implements Cutover.Copy {
                 KnownKeys.NONE,
                 startRevision,
                 () -> {},
+                AsyncLoops::done,
                 deleted::addAndGet);
         if (deleted.get() > 0 && stats.attempts() == 1) {
             stats.reportNotice(Formatting.plural(deleted.get(), "stale value was", "stale values were")

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * One connection to each server of a move. The connections are opened at the start and kept open, because they cannot
@@ -156,6 +157,7 @@ final class MoveConnections implements AutoCloseable {
      *
      * @param revision deletion stops as soon as a newer revision is seen
      * @param beforeDatabase runs in the mover's thread before each database; may throw to abort
+     * @param permits see {@link KeyDeleter#setPermits}
      * @param onDeleted called in the event loop with the size of each batch; see {@link KeyDeleter}
      */
     void deleteLeavingKeys(
@@ -164,6 +166,7 @@ final class MoveConnections implements AutoCloseable {
             KnownKeys known,
             Revision revision,
             Runnable beforeDatabase,
+            Supplier<CompletableFuture<?>> permits,
             LongConsumer onDeleted) {
         for (int database : databasesInUse(subset, revision.topology().databases())) {
             beforeDatabase.run();
@@ -179,6 +182,7 @@ final class MoveConnections implements AutoCloseable {
                         page -> locator.leaving(server, page),
                         job.options().throttle(),
                         onDeleted);
+                deleter.setPermits(permits);
                 BooleanSupplier isCurrent = () -> job.publisher().isCurrent(revision);
                 return known.movedFrom(node, database)
                         .map(pages -> deleter.deleteAmong(pages, isCurrent))
@@ -193,7 +197,8 @@ final class MoveConnections implements AutoCloseable {
         job.publisher().requireCurrent(revision);
     }
 
-    private Set<Integer> databasesInUse(List<AsyncNodeClient> subset, int count) {
+    /** Returns database 0, and each other database below {@code count} in which one of the servers has keys. */
+    Set<Integer> databasesInUse(List<AsyncNodeClient> subset, int count) {
         if (count == 1) {
             return Set.of(0);
         }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param status how the move ended
  * @param problem why the move failed or was superseded, or why leftover keys remain; otherwise null
  * @param originalsKept whether the originals were kept because a new owner may have lost keys
+ * @param loss the evidence if the originals were kept; null if they were not, or if the cause is unknown
  * @param needsForce whether the leftover keys can be deleted only by force
  * @param revision the newest revision that the mover has seen
  * @param keys the number of keys copied
@@ -27,6 +28,7 @@ public record MoveOutcome(
         Status status,
         @Nullable String problem,
         boolean originalsKept,
+        @Nullable LossReport loss,
         boolean needsForce,
         Revision revision,
         long keys,

@@ -26,6 +26,7 @@ final class MoveStats {
     private int attempts;
     private boolean serversModified;
     private boolean originalsKept;
+    private @Nullable LossReport loss;
     private boolean needsForce;
 
     private final class LongestInterval {
@@ -61,6 +62,7 @@ final class MoveStats {
         }
         serversModified |= step == Step.CLEAN;
         originalsKept = false;
+        loss = null;
     }
 
     int attempts() {
@@ -78,6 +80,12 @@ final class MoveStats {
      */
     void keepOriginals() {
         originalsKept = true;
+    }
+
+    /** Like {@link #keepOriginals()}, with the evidence. */
+    void keepOriginals(LossReport report) {
+        originalsKept = true;
+        loss = report;
     }
 
     /** Records that a check which {@code --force} overrides has failed. */
@@ -122,6 +130,7 @@ final class MoveStats {
                 status,
                 problem,
                 problem != null && originalsKept,
+                problem != null ? loss : null,
                 problem != null && needsForce,
                 revision,
                 keys,

@@ -138,7 +138,10 @@ public final class Mover implements AutoCloseable {
                 return outcome(job, Status.MOVED, Optional.empty());
             }
             MoveOutcome outcome = finish(job, new MoveRetryLoop(job, moving).run());
-            if (moving.isReplicated() && outcome.status() != Status.OVERTAKEN) {
+            // The cutover record is stored with the replication state, and an unfinished cleanup still needs it.
+            boolean needsRecord =
+                    outcome.status() == Status.MOVED && outcome.problem() != null && after.replicas() == 1;
+            if (moving.isReplicated() && outcome.status() != Status.OVERTAKEN && !needsRecord) {
                 Cleanup.tryRemoval(job, () -> ReplicatedMove.deleteReplicationState(job, moving))
                         .ifPresent(job.stats()::reportNotice);
             }
@@ -197,7 +200,7 @@ public final class Mover implements AutoCloseable {
         });
     }
 
-    /** Like {@link #cancel()}, but also deletes on servers outside the fleet, and after a new owner has restarted. */
+    /** Like {@link #cancel()}, but also deletes on servers outside the fleet, and after a new owner has lost keys. */
     public MoveOutcome cancelByForce() {
         return cancel(true);
     }

@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.history.CutoverRecord;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.preflight.SyncStateChecks;
 import dev.clockwise.mover.server.Participants;
@@ -156,6 +157,7 @@ final class ReplicatedMove implements Cutover.Copy {
         replicationSteps.resync(membership, Resync.OnLoss.USE_BEST_COPY);
         job.waiter().setPeriodicTask(this::checkLiveness);
         if (startRevision.nextStoredReplicas() == 1) {
+            writeCutoverRecord(startRevision); // so that the servers' snapshots have markers
             new Durability(job).ensurePersisted(servers.sources(), servers.targets());
         }
         barrier.prepareHold(startRevision.version());
@@ -201,11 +203,18 @@ final class ReplicatedMove implements Cutover.Copy {
             return false;
         }
         if (holding.nextStoredReplicas() == 1) {
+            // The next step checks the incarnations, and so detects a flush before the record was written.
+            writeCutoverRecord(holding);
             // Without replication, no router raises the servers' version. Raise it here, so that a delayed copy cannot
             // overwrite a newer write.
             replicationSteps.recordVersion(membership.withVersion(holding.version() + 1));
         }
         return true;
+    }
+
+    private void writeCutoverRecord(Revision revision) {
+        CutoverRecord cutover = CutoverRecord.of(revision);
+        job.waiter().awaitAll(servers.targets(), owner -> cutover.writeWithCurrentInfo(owner, List.of()));
     }
 
     @Override

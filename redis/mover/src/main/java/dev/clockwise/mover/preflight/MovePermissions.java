@@ -33,7 +33,7 @@ record MovePermissions(
 
     private static final String COMMON_COMMANDS = """
             CLIENT LIST, CLIENT KILL ID 0, CLIENT TRACKING OFF, EVAL s 0, SCAN 0, DBSIZE, PING, TIME,
-            TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k""";
+            TYPE k, PTTL k, STRLEN k, MEMORY USAGE k, GET k, MGET k, SET k v, DUMP k, UNLINK k, HGET k f, HMGET k f, HSET k f v""";
     private static final String TARGET_COMMANDS = COMMON_COMMANDS + ", MSET k v, RESTORE k 0 v";
 
     /**
@@ -41,9 +41,9 @@ record MovePermissions(
      * target.
      */
     private static final String REPLICATION_COMMANDS = TARGET_COMMANDS
-            + ", EVALSHA s 0, PERSIST k, HGET k f, HMGET k f, HGETALL k, HLEN k, HSET k f v, HINCRBY k f 1, SADD k m, SCARD k, SSCAN k 0";
+            + ", EVALSHA s 0, PERSIST k, HGETALL k, HLEN k, HINCRBY k f 1, SADD k m, SCARD k, SSCAN k 0";
 
-    private static final String DATABASE_COMMANDS = ", SELECT 0, SCRIPT LOAD s, SCRIPT EXISTS s";
+    private static final String DATABASE_COMMANDS = ", SELECT 0, SCRIPT LOAD s, SCRIPT EXISTS s, HDEL k f";
 
     static MovePermissions of(BlockingNodeClient client, boolean isTarget, boolean replicated, int databases) {
         try {

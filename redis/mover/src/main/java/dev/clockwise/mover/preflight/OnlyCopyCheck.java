@@ -8,6 +8,7 @@ import dev.clockwise.mover.history.KeyStatus;
 import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.history.Originals;
+import dev.clockwise.mover.history.OwnerLoss;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * only if a move left them behind and their owners have lost no data since. Thread-safe.
  */
 final class OnlyCopyCheck {
-
-    private static final String ROLLBACK_HINT = ": to serve them again, use topology rollback";
 
     private final String storeName;
     private final MoveHistory history;
@@ -55,7 +54,7 @@ final class OnlyCopyCheck {
         if (needsFullScan == null) {
             needsFullScan = current.storedReplicas() == 1
                     && (history.ownersChangedWithoutMove(current.topology(), after)
-                            || suspectOwner(false).isPresent());
+                            || findOwnerLoss(false).isPresent());
         }
         return needsFullScan;
     }
@@ -76,26 +75,30 @@ final class OnlyCopyCheck {
             return Optional.of(
                     history.hasGapSinceLastCutover()
                             ? "the history is incomplete: count them with clockwise audit"
-                            : "the last topology change did not move any data" + ROLLBACK_HINT);
+                            : "the last topology change did not move any data: topology rollback serves them again, but"
+                                    + " hides all writes to the reassigned keys since that change");
         }
         if (history.lastCutoverOfKeys().isEmpty() && !wasCopiedTo()) {
             return Optional.of("no earlier move is known to have left them there: check that the routers follow "
                     + storeName + ", and the order of BEFORE and AFTER");
         }
-        return suspectOwner(true)
-                .map(node -> "node " + node.quotedId() + " may have been restarted or flushed since the last move"
-                        + ROLLBACK_HINT);
+        return findOwnerLoss(true)
+                .map(loss -> loss + ": see \"A new server has lost its keys\" in docs/guides/failures.md");
     }
 
-    /** Returns an owner that may have lost keys whose originals may still be on the targets. */
-    private Optional<Node> suspectOwner(boolean keysFound) {
+    /** Describes an owner that may have lost keys whose originals may still be on the targets. */
+    private Optional<String> findOwnerLoss(boolean keysFound) {
         return history.lastCutoverOfKeys().filter(MoveRecord::hasSoleOwners).flatMap(move -> {
             Originals originals = Originals.read(move, targets, current, options);
             // Directly after the cutover, no later move can explain keys on a cleaned server.
             boolean unexplained = keysFound && move.includes(current.version() - 1);
-            return unexplained || originals.anyIs(KeyStatus.ONLY_COPIES, KeyStatus.UNKNOWN)
-                    ? originals.suspectOwner()
-                    : Optional.empty();
+            // Turning replication off ends with the deletion of the markers, which looks like a flush.
+            boolean isCauseKnown = !move.leftovers().isReplicated() || originals.anyIs(KeyStatus.ONLY_COPIES);
+            return originals
+                    .loss()
+                    .filter(loss -> unexplained || originals.anyIs(KeyStatus.ONLY_COPIES, KeyStatus.UNKNOWN))
+                    .map(loss -> isCauseKnown ? loss : new OwnerLoss(loss.owner(), OwnerLoss.Cause.UNKNOWN, false))
+                    .map(OwnerLoss::describe);
         });
     }
 

@@ -16,4 +16,12 @@ public enum EvictionScope {
         }
         return policy.startsWith("allkeys-") ? ALL_KEYS : EXPIRING_KEYS;
     }
+
+    /**
+     * Returns whether eviction can explain the absence of a key without a TTL. Otherwise, a missing marker proves a
+     * flush. Requires the memory and stats sections.
+     */
+    public static boolean mayHaveEvictedAnyKey(InfoReply info) {
+        return of(info) == ALL_KEYS && info.number("evicted_keys") > 0;
+    }
 }

@@ -31,10 +31,6 @@ class DatabaseMoveTest extends MoveFixture {
         two.nodes().forEach(node -> callIn(1, node, "MSET " + String.join(" one ", keysOf(two, node)) + " one"));
     }
 
-    private String callIn(int database, Node node, String command) {
-        return call(node, "EVAL redis.call('SELECT'," + database + ")return(redis.call(unpack(ARGV))) 0 " + command);
-    }
-
     private void assertServesBothDatabases(Topology topology) {
         assertServes(topology);
         for (Node server : three.nodes()) {
@@ -118,7 +114,8 @@ class DatabaseMoveTest extends MoveFixture {
         callIn(1, c, "FLUSHDB");
         call(a, "CLIENT UNPAUSE");
         assertThat(outcome.join().originalsKept()).isTrue();
-        assertThat(callIn(1, a, "DBSIZE")).isEqualTo(":" + keysOf(two, a).size() + "\r\n");
+        assertThat(callIn(1, a, "EXISTS " + String.join(" ", KEYS)))
+                .isEqualTo(":" + keysOf(two, a).size() + "\r\n");
     }
 
     @Test

@@ -48,8 +48,7 @@ class MoveCleanupTest extends MoveFixture {
         call(c, "CONFIG SET maxmemory-policy allkeys-lru");
         call(c, "CONFIG SET maxmemory 1");
         await().until(() -> call(c, "DBSIZE").equals(":0\r\n"));
-        call(c, "CONFIG SET maxmemory 0");
-        call(c, "CONFIG SET maxmemory-policy noeviction");
+        call(c, "CONFIG SET maxmemory 1gb");
     }
 
     @Test
@@ -238,7 +237,9 @@ class MoveCleanupTest extends MoveFixture {
         assertThat(outcome.status()).isEqualTo(Status.MOVED);
         assertThat(outcome.removed()).isZero();
         assertThat(outcome.problem()).contains("node \"c\"", "any remaining originals are kept");
-        assertThat(run(source, Mover::cancel).problem()).contains("restarted", "--force");
+        assertThat(run(source, Mover::cancel).problem())
+                .contains("was restarted")
+                .doesNotContain("--force");
         assertThat(run(source, Mover::cancelByForce).removed()).isEqualTo(outcome.keys());
     }
 

@@ -201,6 +201,10 @@ abstract class MoveFixture {
         return fleet.callNode(node.id(), line);
     }
 
+    String callIn(int database, Node node, String command) {
+        return call(node, "EVAL redis.call('SELECT'," + database + ")return(redis.call(unpack(ARGV))) 0 " + command);
+    }
+
     String unusedMovingKey(Node from, Node to) {
         MovingKeys moving = MovingKeys.of(twoNodes, threeNodes);
         return KEYS.stream()

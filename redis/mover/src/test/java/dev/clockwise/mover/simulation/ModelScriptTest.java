@@ -42,7 +42,7 @@ class ModelScriptTest {
                     "CONFIG SET maxmemory-policy allkeys-random",
                     "CONFIG SET maxmemory 1",
                     "GET x",
-                    "CONFIG SET maxmemory 0")) {
+                    "CONFIG SET maxmemory 1gb")) {
                 client.send(line.split(" ", -1));
             }
             keyspace.set("x", "y");

@@ -188,13 +188,16 @@ final class ModelServer {
 
     private String infoSection(Command info) {
         StringBuilder lines = new StringBuilder();
-        for (int i = 0; i < DATABASES && info.args().contains("keyspace"); i++) {
+        for (int i = 0;
+                i < DATABASES
+                        && (info.args().contains("keyspace") || info.args().contains("all"));
+                i++) {
             lines.append(
                     databases.get(i).size() == 0
                             ? ""
                             : "\r\ndb" + i + ":keys=" + databases.get(i).size());
         }
-        if (info.args().contains("commandstats")) {
+        if (info.args().contains("commandstats") || info.args().contains("all")) {
             flushCounts.forEach((command, calls) -> lines.append("\r\ncmdstat_" + command + ":calls=" + calls));
         }
         return lines.toString();

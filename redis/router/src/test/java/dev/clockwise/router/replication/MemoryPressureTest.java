@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.LargeFlush;
+import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers at their {@code maxmemory}: those that evict stay in service, and those that do not stop growing. */
@@ -37,13 +40,14 @@ class MemoryPressureTest {
         return Long.parseLong(fleet.callNode(id, "INFO").replaceFirst("(?s).*\n" + field + ":(\\d+).*", "$1"));
     }
 
-    /** Makes a server evict one key, so that its counters show eviction. */
-    private void evictOnce(String id) throws IOException {
+    /** Makes a server evict one key, so that its counters show eviction, and leaves it with a policy and free memory. */
+    private void evictOnce(String id, String policy) throws IOException {
         for (String line : List.of(
                 "SET victim v EX 100",
                 "CONFIG SET maxmemory-policy volatile-random",
                 "CONFIG SET maxmemory 1",
-                "CONFIG SET maxmemory 0")) {
+                "CONFIG SET maxmemory 1gb",
+                "CONFIG SET maxmemory-policy " + policy)) {
             fleet.callNode(id, line);
         }
         assertThat(info(id, "evicted_keys")).isPositive();
@@ -89,7 +93,7 @@ class MemoryPressureTest {
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         Member originalMember = router.member("a");
         long version = router.revision().version();
-        evictOnce("a");
+        evictOnce("a", "allkeys-lru");
         // Simulate the eviction of each state key by deleting it.
         for (String suffix : List.of("", ":floors", ":guards", "")) {
             router.fill(20, "old");
@@ -115,6 +119,30 @@ class MemoryPressureTest {
         fleet.callNode("a", "DEL " + STATE_KEY + " " + STATE_KEY + ":floors");
         router.fill(20, "newest");
         assertThat(router.member("a")).as("an earlier flush does not count").isEqualTo(memberAfterFlush);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLIENT_LEAVES, volatile-lru", "CLIENT_WAITS, noeviction"})
+    void uncountedFlushEndsTheIncarnationOfAServerThatCannotEvictItsState(LargeFlush flush, String policy)
+            throws Exception {
+        ReplicatedRouter router = fleet.startReplicated(2, 2);
+        fleet.kill("a");
+        router.awaitState("a", State.OUT_OF_SYNC);
+        fleet.restart("a", OtherServers.redis8());
+        router.awaitAllInSync();
+        evictOnce("a", policy);
+        router.fill(200, "v");
+        String incarnation = router.member("a").incarnation();
+
+        fleet.add(flush.start(fleet.server("a"), 0, "FLUSHALL"));
+        router.openClient().call("SET " + router.keyStoredOn("during", "a") + " v");
+
+        until(() -> !router.member("a").incarnation().equals(incarnation));
+        router.awaitAllInSync();
+        TestClient client = router.openClient();
+        for (int i = 0; i < 200; i++) {
+            assertThat(client.call("GET k" + i)).isEqualTo(bulk("v" + i));
+        }
     }
 
     @ParameterizedTest

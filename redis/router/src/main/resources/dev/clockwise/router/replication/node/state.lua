@@ -118,9 +118,12 @@ local function flushCount()
   return count
 end
 
--- Returns whether a missing state was evicted rather than flushed. An incarnation ends with the flush count at the
--- time of its claim, unless that was 0.
+-- Returns whether a missing state was evicted rather than flushed. The state has no TTL, so only an allkeys policy can
+-- evict it. Under such a policy, the flush count decides, although Redis 7.4 and newer do not count every flush. An
+-- incarnation ends with the flush count at the time of its claim, unless that was 0.
 local function wasStateEvicted(incarnation)
-  return info('stats'):find('evicted_keys:[1-9]')
+  local memory = info('memory')
+  return memory:find('\nmaxmemory:[1-9]') and memory:find('\nmaxmemory_policy:allkeys%-')
+    and info('stats'):find('evicted_keys:[1-9]')
     and flushCount() == tonumber(incarnation:match('^%w+%-%w+%-(%d+)$') or 0)
 end

@@ -1,0 +1,37 @@
+package dev.clockwise.mover.history;
+
+import dev.clockwise.Node;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+
+/**
+ * The reason why a new owner may lack keys that were moved to it.
+ *
+ * @param allDatabases whether the server has none of the move's markers left
+ */
+public record OwnerLoss(Node owner, Cause cause, boolean allDatabases) {
+
+    /** What has happened to the server since the cutover. */
+    public enum Cause {
+        FLUSHED("was flushed after the cutover"),
+        RESTARTED("was restarted after the cutover, or replaced by another server"),
+        FAILED_OVER("has failed over to a replica after the cutover"),
+        UNREACHABLE("does not answer"),
+        /** The evidence is missing, for example because an earlier release made the move. */
+        UNKNOWN("has no record that shows that it still has the moved keys");
+
+        private final String text;
+
+        Cause(String text) {
+            this.text = text;
+        }
+    }
+
+    public static OwnerLoss unreachable(Node owner) {
+        return new OwnerLoss(owner, Cause.UNREACHABLE, false);
+    }
+
+    /** Returns a sentence that names the node and the cause. */
+    public String describe() {
+        return AsyncNodeClient.describe(owner) + " " + cause.text;
+    }
+}
