@@ -94,6 +94,16 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- For the simulations' BufferLeakCheck, from the router's test jar. -->
+          <systemPropertyVariables>
+            <io.netty.customResourceLeakDetector>dev.clockwise.router.testing.BufferLeakCheck$Detector</io.netty.customResourceLeakDetector>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

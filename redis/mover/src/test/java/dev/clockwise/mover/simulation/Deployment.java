@@ -106,6 +106,7 @@ final class Deployment {
                         .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))
                         .toList());
         routers.add(running);
+        process.onShutdown(router::close);
         readMeters.add(router.readMeter());
         process.exited.whenOpen(() -> routers.remove(running));
     }

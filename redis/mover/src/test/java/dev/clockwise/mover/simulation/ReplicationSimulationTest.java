@@ -3,6 +3,7 @@ package dev.clockwise.mover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.mover.simulation.ReshardingSimulation.ViolationKind;
+import dev.clockwise.router.testing.BufferLeakCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * rule must make some seed fail. Replay a seed with {@code -Dseed=N}, optionally with {@code -Dwithout=RULE}.
  */
 @Tag("cpu-bound")
+@ExtendWith(BufferLeakCheck.class)
 @Tag("long")
 class ReplicationSimulationTest {
     private static final int SCENARIO_COUNT = ReplicationScenario.values().length;

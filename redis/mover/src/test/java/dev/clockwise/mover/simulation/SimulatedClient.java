@@ -37,6 +37,7 @@ final class SimulatedClient implements ReplySink {
         this.onClosed = onClosed;
         loop.execute(() -> session = running.handlers().get(loopIndex).open(Limits.DEFAULT, this));
         router.exited.whenOpen(this::close);
+        router.onShutdown(() -> requireNonNull(session).close());
     }
 
     /** Sends a command whose arguments are separated by spaces. */

@@ -90,6 +90,11 @@ final class SimulatedConnection {
         }
     }
 
+    /** Closes the process's end, even if it is already disconnected. */
+    void closeChannel() {
+        channel.closeFromPeer();
+    }
+
     void closedByServer() {
         toProcess.send(channel::closeFromPeer);
     }

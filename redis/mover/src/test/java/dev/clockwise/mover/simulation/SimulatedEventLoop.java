@@ -34,7 +34,15 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
         }
     }
 
-    private void runTasks() {
+    /** Runs a task as if in this loop. */
+    void runInside(Runnable task) {
+        running = true;
+        task.run();
+        running = false;
+    }
+
+    /** Runs the queued tasks and the timers that are due. */
+    void runTasks() {
         running = true;
         fetchFromScheduledTaskQueue(tasks);
         while (!tasks.isEmpty()) {

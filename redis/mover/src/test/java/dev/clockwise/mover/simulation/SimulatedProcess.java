@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * code, it supplies simulated time, randomness, event loops and connections.
  */
 final class SimulatedProcess implements Environment {
+    /** The rounds of a shutdown together outlast all timeouts. */
+    private static final int SHUTDOWN_ROUNDS = 20;
+
+    private static final long SHUTDOWN_ROUND_NANOS = 5 * Simulator.SECONDS;
+
     final List<SimulatedConnection> connections = new ArrayList<>();
     final ModelStore.StoreClient storeClient;
     final Gate exited = new Gate();
@@ -45,7 +50,8 @@ final class SimulatedProcess implements Environment {
     private final Deployment deployment;
     private final Simulator simulator;
     private final String name;
-    private final List<EventLoop> loops;
+    private final List<SimulatedEventLoop> loops;
+    private final List<Runnable> shutdownTasks = new ArrayList<>();
     private final long clockSkewMillis;
     private Gate resumed = Gate.alreadyOpen();
 
@@ -53,11 +59,12 @@ final class SimulatedProcess implements Environment {
         this.deployment = deployment;
         this.simulator = deployment.simulator;
         this.name = name;
-        this.loops = Stream.<EventLoop>generate(() -> new SimulatedEventLoop(simulator, this))
+        this.loops = Stream.generate(() -> new SimulatedEventLoop(simulator, this))
                 .limit(loopCount)
                 .toList();
         this.clockSkewMillis = simulator.nextInt(500);
         this.storeClient = deployment.store.new StoreClient(this, initialRevision);
+        simulator.onClose(this::shutDown);
     }
 
     boolean isMover() {
@@ -98,6 +105,32 @@ final class SimulatedProcess implements Environment {
         exited.open();
     }
 
+    /** Adds a task that releases a resource at the end of the run. It runs as if in all event loops at once. */
+    void onShutdown(Runnable task) {
+        shutdownTasks.add(task);
+    }
+
+    /**
+     * Shuts the process down at the end of the run, even if it was killed, so that it releases the buffers of its pending
+     * requests. A buffer that remains after this is a leak in the production code.
+     */
+    private void shutDown() {
+        connections.forEach(SimulatedConnection::close);
+        Runnable release = () -> shutdownTasks.forEach(Runnable::run);
+        for (SimulatedEventLoop loop : loops) {
+            loop.runTasks();
+            Runnable inner = release;
+            release = () -> loop.runInside(inner);
+        }
+        release.run();
+        for (int round = 0; round < SHUTDOWN_ROUNDS; round++) {
+            List.copyOf(connections).forEach(SimulatedConnection::closeChannel);
+            connections.clear();
+            loops.forEach(SimulatedEventLoop::runTasks);
+            simulator.skip(SHUTDOWN_ROUND_NANOS);
+        }
+    }
+
     /** Returns the options with a client name that is the same in every JVM, to keep traces reproducible. */
     NodeOptions withStableClientName(NodeOptions defaults) {
         return new NodeOptions(
@@ -113,7 +146,7 @@ final class SimulatedProcess implements Environment {
 
     @Override
     public List<EventLoop> loops() {
-        return loops;
+        return List.copyOf(loops);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.clockwise.mover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.mover.simulation.ReshardingSimulation.ViolationKind;
+import dev.clockwise.router.testing.BufferLeakCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 @Tag("cpu-bound")
+@ExtendWith(BufferLeakCheck.class)
 class SimulationTest {
     private static final int SCENARIO_COUNT = ReshardingScenario.values().length;
     private static final long SEED_COUNT = 24L * SCENARIO_COUNT * Integer.getInteger("clockwise.cases", 1);

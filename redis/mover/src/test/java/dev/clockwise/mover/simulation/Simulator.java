@@ -3,6 +3,7 @@ package dev.clockwise.mover.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.netty.util.concurrent.Ticker;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -49,6 +50,7 @@ final class Simulator implements Ticker, AutoCloseable {
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final Map<Thread, Semaphore> threads = new LinkedHashMap<>();
+    private final List<Runnable> closeTasks = new ArrayList<>();
     private final Thread mainThread = Thread.currentThread();
     private final @Nullable StringBuilder trace;
     private @Nullable Thread activeThread;
@@ -86,7 +88,7 @@ final class Simulator implements Ticker, AutoCloseable {
 
     /** Appends a line to the trace, if tracing is on. By convention, "#" marks protocol steps and "!" marks faults. */
     void trace(Object... parts) {
-        if (trace != null) {
+        if (trace != null && !closed) {
             trace.append(String.format(Locale.ROOT, "%10.3f", (double) nowNanos / MILLIS));
             for (Object part : parts) {
                 trace.append(' ')
@@ -194,6 +196,16 @@ final class Simulator implements Ticker, AutoCloseable {
         return nowNanos;
     }
 
+    /** Adds a task that runs on close, after all threads have ended. No event runs from then on. */
+    void onClose(Runnable task) {
+        closeTasks.add(task);
+    }
+
+    /** Advances the clock without running events. Only for the tasks of {@link #onClose}. */
+    void skip(long nanos) {
+        nowNanos += nanos;
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -202,5 +214,6 @@ final class Simulator implements Ticker, AutoCloseable {
             permit.release();
             permits.get(0).acquireUninterruptibly();
         }
+        closeTasks.forEach(Runnable::run);
     }
 }
