@@ -1,5 +1,6 @@
 package dev.clockwise.cli.move;
 
+import java.util.function.Consumer;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.MoveCommandLine;
@@ -34,6 +35,8 @@ final class MoveText {
 
     /** Approximate factor by which busy servers and network latency can slow down the copy. */
     private static final int MAX_SLOWDOWN = 4;
+
+    private static final String RESTORE_DATABASES = "To restore the number of databases: ";
 
     private final Terminal terminal;
 
@@ -195,7 +198,19 @@ final class MoveText {
             @Nullable TopologyLocation location,
             NodeCredentialOptions credentials,
             Revision before) {
-        if (outcome.status() == MoveOutcome.Status.FAILED || outcome.status() == MoveOutcome.Status.OVERTAKEN) {
+        Topology after = outcome.revision().topology();
+        int oldDatabases = before.topology().databases();
+        // The count changes in a step of its own, which neither a cancellation nor --reverse undoes.
+        Consumer<String> printDatabasesUndo = label -> {
+            if (after.databases() != oldDatabases) {
+                terminal.println(label + MoveCommandLine.of(location, credentials, "--databases " + oldDatabases));
+            }
+        };
+        if (outcome.status() == MoveOutcome.Status.OVERTAKEN) {
+            return;
+        }
+        if (outcome.status() == MoveOutcome.Status.FAILED) {
+            printDatabasesUndo.accept(RESTORE_DATABASES);
             return;
         }
         boolean moved = outcome.status() == MoveOutcome.Status.MOVED;
@@ -210,8 +225,6 @@ final class MoveText {
             return;
         }
         terminal.println();
-        Topology after = outcome.revision().topology();
-        int oldDatabases = before.topology().databases();
         if (after.databases() != oldDatabases) {
             terminal.println(
                     Styled.bold("The fleet now has " + Formatting.plural(after.databases(), "database")),
@@ -219,7 +232,7 @@ final class MoveText {
         }
         if (moved && differOnlyInDatabases(before.topology(), after)) {
             terminal.println("No key moved. Version " + outcome.revision().version() + " is active.");
-            terminal.println("To undo: " + MoveCommandLine.of(location, credentials, "--databases " + oldDatabases));
+            printDatabasesUndo.accept("To undo: ");
         } else if (moved && outcome.attempts() > 0) {
             int copies = outcome.revision().storedReplicas();
             boolean replicated = copies > 1 || before.storedReplicas() > 1;
@@ -250,9 +263,11 @@ final class MoveText {
                                 replicated && copies == 1
                                         ? "--reverse --replicas " + before.storedReplicas()
                                         : "--reverse"));
+                printDatabasesUndo.accept("and then: ");
             }
         } else {
             terminal.println(Styled.bold("The move was cancelled."), " The old owners serve all keys. " + deleted);
+            printDatabasesUndo.accept(RESTORE_DATABASES);
         }
     }
 

@@ -37,6 +37,12 @@ public final class PresenceAnnouncer implements AutoCloseable {
     /** Ends the name of one connection of a router that splits transactions. Older releases ignore that name. */
     public static final String SPLITS_TRANSACTIONS = ",transactions:split";
 
+    /**
+     * Precedes the highest database that a client has selected, at the end of the name of one connection. That connection
+     * exists only while the database is above 0. Older releases ignore its name.
+     */
+    public static final String HIGHEST_DATABASE = ",highest-database:";
+
     private static final Logger LOG = LoggerFactory.getLogger(PresenceAnnouncer.class);
 
     /**
@@ -71,6 +77,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
     private volatile @Nullable Future<?> timer;
     private @Nullable Announcement readiness;
     private @Nullable Announcement splitting;
+    private @Nullable Announcement highestDatabase;
     private boolean splitsTransactions;
 
     private record Announcement(AsyncNodeClient client, String name) {}
@@ -191,6 +198,11 @@ public final class PresenceAnnouncer implements AutoCloseable {
                 splitsTransactions
                         && !ClusterReference.isCluster(router.document().topology()),
                 new ClientName(router.name(), router.document().version()) + SPLITS_TRANSACTIONS);
+        int database = router.highestSelectedDatabase();
+        highestDatabase = announceOnOneNode(
+                highestDatabase,
+                database > 0,
+                new ClientName(router.name(), router.document().version()) + HIGHEST_DATABASE + database);
         CompletableFuture<?> unused =
                 announce(); // a failure is safe to ignore: without a record, an audit does not remove keys by default
     }

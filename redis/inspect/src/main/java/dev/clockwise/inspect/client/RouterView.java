@@ -102,6 +102,11 @@ public final class RouterView {
         return fleet.table().document();
     }
 
+    /** Returns the highest database that a client of the router has selected. */
+    public int highestSelectedDatabase() {
+        return loop.selectedDatabases().highest();
+    }
+
     /** Returns the commands that have recently combined keys of different hash slots. */
     public List<String> crossSlotCommands() {
         return loop.crossSlotCommands().recent(loop.nanoTime());

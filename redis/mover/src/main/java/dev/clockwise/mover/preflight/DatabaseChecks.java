@@ -1,5 +1,8 @@
 package dev.clockwise.mover.preflight;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import dev.clockwise.topology.text.Formatting;
 import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
 
 import dev.clockwise.Node;
@@ -24,6 +27,8 @@ import java.util.function.UnaryOperator;
 public final class DatabaseChecks {
 
     static final String NAME = "databases";
+
+    private static final int MAX_LISTED = 3;
 
     private DatabaseChecks() {}
 
@@ -53,19 +58,30 @@ public final class DatabaseChecks {
                 : List.of();
     }
 
-    /** Checks all servers, including those that neither lose nor gain keys. */
+    /** Checks the keys and clients of all servers, including those that neither lose nor gain keys. */
     private static List<PreflightFinding> checkDroppedDatabases(
             Revision current, int count, UnaryOperator<NodeOptions> options) {
         List<Node> servers = Participants.sourcesOf(current.topology()).all();
         List<PreflightFinding> findings = new CopyOnWriteArrayList<>();
+        Set<String> uses = new ConcurrentSkipListSet<>();
         try (NodeClientFactory clientFactory = NodeClientFactory.open(servers, current.version(), options)) {
             BlockingNodeClient.forEachConcurrently(servers, node -> {
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
                     client.await("INFO", UnservedKeys.requireNone(client.async(), count));
+                    try {
+                        uses.addAll(DatabaseClients.describe(client.clients(), count));
+                    } catch (MoveException e) {
+                        findings.add(risk("cannot tell whether clients use the dropped databases: " + e.getMessage()));
+                    }
                 } catch (MoveException e) {
                     findings.add(refusal(String.valueOf(e.getMessage())));
                 }
             });
+        }
+        if (!uses.isEmpty()) {
+            findings.add(risk(Formatting.list(List.copyOf(uses), MAX_LISTED) + ", which \"databases: " + count
+                    + "\" drops: such clients get errors, and some then write to database 0; switch them to a"
+                    + " database that stays, and wait one minute"));
         }
         return findings.stream()
                 .sorted(Comparator.comparing(PreflightFinding::text))
@@ -80,8 +96,12 @@ public final class DatabaseChecks {
         result.routerRefusals().forEach(text -> findings.add(new PreflightFinding(REFUSED, "routers", text)));
         result.serverRefusals().forEach(text -> findings.add(refusal(text)));
         result.unchecked().forEach(text -> findings.add(new PreflightFinding(REFUSED, "no-answer", text)));
-        result.risks().forEach(text -> findings.add(new PreflightFinding(PreflightFinding.Level.RISK, NAME, text)));
+        result.risks().forEach(text -> findings.add(risk(text)));
         return findings;
+    }
+
+    private static PreflightFinding risk(String text) {
+        return new PreflightFinding(PreflightFinding.Level.RISK, NAME, text);
     }
 
     private static PreflightFinding refusal(String text) {

@@ -96,10 +96,18 @@ public record Preflight(
         if (unsupported.isPresent()) {
             return withoutEstimate(List.of(unsupported.get()));
         }
-        List<PreflightFinding> databaseFindings = DatabaseChecks.check(current, after, options);
-        if (!databaseFindings.isEmpty()) {
-            return withoutEstimate(databaseFindings);
-        }
+        Preflight databases = withoutEstimate(DatabaseChecks.check(current, after, options));
+        return databases.hasFinding(PreflightFinding.Level.REFUSED)
+                ? databases
+                : surveyBackend(source, current, after, allKeys, options).withFindings(databases.findings());
+    }
+
+    private static Preflight surveyBackend(
+            TopologySource source,
+            Revision current,
+            Topology after,
+            boolean allKeys,
+            UnaryOperator<NodeOptions> options) {
         Optional<String> clusterUri = ClusterReference.uriOf(after);
         if (clusterUri.isEmpty()) {
             Preflight surveyed = survey(source, current, after, null, allKeys, options);

@@ -58,6 +58,7 @@ final class ReplicaChecks {
             checks.checkStoreAccess(routers);
             if (moving.reversed().copiesAfter() == 1) {
                 checks.checkRouterSupport(routers);
+                checks.warnOfKeyLimit();
             }
         }
         return checks.findings;
@@ -153,6 +154,16 @@ final class ReplicaChecks {
                             + " replication.largestKey (1 MiB unless set): split "
                             + Formatting.list(large, 2 * MAX_LISTED));
         }
+    }
+
+    /** Warns regardless of the current keys, because a queue is normally short or absent until its workers stall. */
+    private void warnOfKeyLimit() {
+        add(
+                WARNING,
+                "growing-keys",
+                "a queue or other collection that grows beyond replication.largestKey (1 MiB unless set, about 2,600"
+                        + " jobs of 400 bytes) rejects new entries with KEYTOOLARGE: cap its length, raise that limit,"
+                        + " or use Redis replicas instead (docs/reference/sentinel.md)");
     }
 
     private void checkEviction(List<ServerSurvey> targets) {

@@ -423,6 +423,7 @@ public final class ClientSession {
             return;
         }
         closed = true;
+        loop().selectedDatabases().onChanged(database, 0);
         handler.onClosed();
         if (deferredRequest != null) {
             deferredRequest.release();
@@ -454,6 +455,9 @@ public final class ClientSession {
 
     /** Switches the database. No other command may be in flight, because a retry uses the current database. */
     public void setDatabase(int newDatabase) {
+        if (!closed) {
+            loop().selectedDatabases().onChanged(database, newDatabase);
+        }
         database = newDatabase;
     }
 

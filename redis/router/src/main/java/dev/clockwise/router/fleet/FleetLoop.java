@@ -417,6 +417,11 @@ public final class FleetLoop {
         return state.crossSlotCommands();
     }
 
+    /** Returns the databases that the clients of all event loops have selected. */
+    public SelectedDatabases selectedDatabases() {
+        return state.selectedDatabases();
+    }
+
     public FleetOptions options() {
         return state.options();
     }

@@ -29,6 +29,7 @@ final class FleetState {
     private final Map<String, String> reportedJoinFailures = new HashMap<>();
 
     private final CrossSlotCommands crossSlotCommands = new CrossSlotCommands();
+    private final SelectedDatabases selectedDatabases = new SelectedDatabases();
     private final Scheduler scheduler;
     private final ReadLease lease;
     private volatile RoutingTable table;
@@ -79,6 +80,10 @@ final class FleetState {
 
     CrossSlotCommands crossSlotCommands() {
         return crossSlotCommands;
+    }
+
+    SelectedDatabases selectedDatabases() {
+        return selectedDatabases;
     }
 
     RoutingTable table() {

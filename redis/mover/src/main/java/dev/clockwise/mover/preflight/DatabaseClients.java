@@ -1,0 +1,48 @@
+package dev.clockwise.mover.preflight;
+
+import dev.clockwise.inspect.PresenceAnnouncer;
+import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.ClientEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the clients of dropped databases in a server's {@code CLIENT LIST}. An empty database can still be in use. */
+final class DatabaseClients {
+
+    /** Routers keep unused connections open for at least this long. A longer idle time says nothing about clients. */
+    private static final int RECENT_USE_SECONDS = 60;
+
+    private static final Pattern ANNOUNCEMENT =
+            Pattern.compile(".*" + PresenceAnnouncer.HIGHEST_DATABASE + "(\\d{1,3})");
+
+    private DatabaseClients() {}
+
+    /** Describes each use of a database from {@code count} on. */
+    static List<String> describe(List<ClientEntry> clients, int count) {
+        return clients.stream()
+                .flatMap(client -> describe(client, count).stream())
+                .toList();
+    }
+
+    private static Optional<String> describe(ClientEntry client, int count) {
+        String name = client.name().toString();
+        long database = client.number("db");
+        String user = "the direct client " + client.address();
+        if (ServerSurvey.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
+            user = "a client of router " + Formatting.escape(name.split(",", 2)[0]);
+            Matcher announcement = ANNOUNCEMENT.matcher(name);
+            if (announcement.matches()) {
+                database = Integer.parseInt(announcement.group(1));
+            } else if (name.endsWith(",probe") // health checks select the last database
+                    || (!client.isWaitingForKeys() && client.number("idle") > RECENT_USE_SECONDS)) {
+                return Optional.empty();
+            }
+        }
+        boolean isReplicationLink = client.hasFlag('S') || client.hasFlag('M');
+        return database < count || isReplicationLink || client.name().isMover()
+                ? Optional.empty()
+                : Optional.of(user + " uses database " + database);
+    }
+}
