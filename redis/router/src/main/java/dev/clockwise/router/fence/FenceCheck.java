@@ -230,10 +230,7 @@ final class FenceCheck {
     private void onStoreUnavailable() {
         if (handshake.role() == ConnectionRole.MOVER
                 || (fencing.hasRemoteStore() && !(isRunIdUnknown() && fence != Fence.NONE))) {
-            handshake.reject(
-                    DisconnectReason.Kind.OTHER,
-                    "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
-                            + " so new connections are refused until the store is readable");
+            handshake.reject(DisconnectReason.Kind.STORE_UNREADABLE, DisconnectReason.STORE_UNREADABLE.text());
         } else {
             CompletableFuture<?> unused = writeIfNeeded(0)
                     .thenCompose(written -> fencing.awaitOtherFences(handshake, fence))

@@ -19,7 +19,7 @@ record NodeFault(HealthCause cause, String detail, boolean failsReads) {
         HealthCause cause = switch (reason.kind()) {
             case DATA_LOST -> HealthCause.NODE_FLUSHED;
             case WRONG_SERVER -> HealthCause.WRONG_SERVER;
-            case FENCED, STORE_BEHIND -> HealthCause.STALE_TOPOLOGY;
+            case FENCED, STORE_BEHIND, STORE_UNREADABLE -> HealthCause.STALE_TOPOLOGY;
             case REFUSED -> HealthCause.NODE_REFUSES;
             default -> hasNoAddress ? HealthCause.UNCOVERED_SLOTS : HealthCause.NODE_DOWN;
         };

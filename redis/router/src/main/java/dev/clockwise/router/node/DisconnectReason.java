@@ -14,6 +14,12 @@ public record DisconnectReason(Kind kind, String text) {
     /** The text is the same in every locale, because {@code status} of earlier releases looks for it. */
     public static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
 
+    /** {@code status} recognizes this text, which earlier releases report too. */
+    public static final DisconnectReason STORE_UNREADABLE = new DisconnectReason(
+            Kind.STORE_UNREADABLE,
+            "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
+                    + " so new connections are refused until the store is readable");
+
     /**
      * The categories that the router handles differently.
      *
@@ -33,6 +39,8 @@ public record DisconnectReason(Kind kind, String text) {
         FENCED,
         /** The server has seen a newer topology than the store. */
         STORE_BEHIND,
+        /** The server answers but has no valid fence, and the store that could replace it is unreadable. */
+        STORE_UNREADABLE,
         DATA_LOST,
         WRONG_SERVER,
         OTHER

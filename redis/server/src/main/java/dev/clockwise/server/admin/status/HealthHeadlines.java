@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin.status;
 
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
@@ -102,6 +103,9 @@ public final class HealthHeadlines {
 
     private static Topic topicOf(Report report, List<RouterView> views) {
         HealthProblem problem = report.problem();
+        if (isWaitingForStore(problem)) {
+            return new Topic(HealthCause.STALE_TOPOLOGY, null); // routers of earlier releases report the node as down
+        }
         // An isolated router's problems say nothing about the nodes, unless a node's machine has refused a connection.
         HealthCause cause =
                 report.view().has(HealthCause.ISOLATED) && !report.view().isRefused(problem)
@@ -121,6 +125,10 @@ public final class HealthHeadlines {
             default -> false;
         };
         return isCutOff ? new Topic(HealthCause.NODE_DOWN, view.router()) : new Topic(cause, null);
+    }
+
+    private static boolean isWaitingForStore(HealthProblem problem) {
+        return problem.detail().equals(DisconnectReason.STORE_UNREADABLE.text());
     }
 
     private static boolean isReachedOnlyByOthers(String nodeId, RouterView view, List<RouterView> views) {
@@ -382,7 +390,28 @@ public final class HealthHeadlines {
                 "");
     }
 
+    private Headline waitingForStore() {
+        int count = (int) reports.stream()
+                .map(Report::problem)
+                .filter(HealthHeadlines::isWaitingForStore)
+                .map(problem -> problem.node().id())
+                .distinct()
+                .count();
+        return headline(
+                "store",
+                Headline.describeNodes(
+                        worst.node(), count, "is waiting for the topology store.", "are waiting for the topology store."),
+                "The servers answer, so leave them running. After a restart or a flush, a router uses a server only"
+                        + " once the store confirms that no keys have moved. Start the store, or restore access to it for "
+                        + reporters() + ". The nodes then return by themselves. See " + GUIDE
+                        + "#the-topology-store-is-unavailable.",
+                "");
+    }
+
     private Headline staleTopology() {
+        if (isWaitingForStore(worst)) {
+            return waitingForStore();
+        }
         if (worst.unwritable() > 0) {
             return headline(
                     "store",
