@@ -205,7 +205,7 @@ class RestoreStoreRunbookTest {
         runbook.runNext();
         assertThat(site.revision()).isEqualTo(site.routers().get(0).revision());
         runbook.awaitNext();
-        runbook.assertFinished();
+        runbook.skipNext("INFO keyspace"); // the remaining blocks are for a fleet without a copy
 
         site.startRouter(site.store());
         site.assertEveryKey("v");

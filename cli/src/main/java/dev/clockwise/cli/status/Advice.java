@@ -19,7 +19,7 @@ record Advice(String cluster, String title, String text, String command) {
 
     /** The kinds of headlines that are not derived from health problems. Their texts are taken from a router. */
     private static final List<String> NOTICE_KINDS =
-            List.of("rejections", "suspect", "errors", "hot", "move", "split-without-tag");
+            List.of("unserved-keys", "rejections", "suspect", "errors", "hot", "move", "split-without-tag");
 
     /** Returns the advice for all fleets. {@code failedUrls} are the routers that could not be queried. */
     static List<Advice> of(List<FleetReport> reports, List<String> failedUrls) {
@@ -70,12 +70,18 @@ record Advice(String cluster, String title, String text, String command) {
                         .anyMatch(headline ->
                                 !JsonFields.text(headline, "command").isEmpty()));
         for (String kind : NOTICE_KINDS) {
-            String command = kind.equals("move") && lacksMover ? commands.cancelMove() : "";
             fleet.stream()
                     .flatMap(report -> report.headlines(kind).stream())
                     .findFirst()
-                    .ifPresent(headline -> advice.add(new Advice(
-                            name, JsonFields.text(headline, "title"), JsonFields.text(headline, "text"), command)));
+                    .ifPresent(headline -> {
+                        String command = switch (kind) {
+                            case "move" -> lacksMover ? commands.cancelMove() : "";
+                            case "unserved-keys" -> commands.canPublish() ? JsonFields.text(headline, "command") : "";
+                            default -> "";
+                        };
+                        advice.add(new Advice(
+                                name, JsonFields.text(headline, "title"), JsonFields.text(headline, "text"), command));
+                    });
         }
         return advice;
     }

@@ -20,14 +20,15 @@ record FleetReport(Mapping fields, RouterView view) {
     }
 
     /**
-     * Returns the health state, or {@code warning} if the router is healthy but rejects its applications' commands, or
-     * disagrees with one of {@code all} reports.
+     * Returns the health state, or {@code warning} if the router is healthy but rejects its applications' commands,
+     * leaves keys unserved, or disagrees with one of {@code all} reports.
      */
     String state(List<FleetReport> all) {
         String health = text(object(fields, "health"), "state");
-        return health.equals("healthy") && (!headlines("rejections").isEmpty() || disagreesWithAny(all))
-                ? "warning"
-                : health;
+        boolean warns = !headlines("rejections").isEmpty()
+                || !headlines("unserved-keys").isEmpty()
+                || disagreesWithAny(all);
+        return health.equals("healthy") && warns ? "warning" : health;
     }
 
     /** Returns the summary that goes with the state. Warnings that do not affect the state are left to the advice. */

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "  clockwise status --watch",
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit codes: 0 if healthy; 1 if a router reports a problem, has rejected commands or disagrees with another; 2 if a router"
+            "Exit codes: 0 if healthy; 1 if a router reports a problem, has rejected commands, finds keys in unserved databases or disagrees with another; 2 if a router"
                     + " could not be queried. See docs/guides/monitoring.md."
         })
 public final class StatusCommand implements Callable<Integer> {

@@ -1,5 +1,7 @@
 package dev.clockwise.server.admin.status;
 
+import java.util.SortedMap;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.MoveReport;
@@ -34,8 +36,14 @@ public final class FleetProbe implements AutoCloseable {
     private static final long USAGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A server's key count and memory use. {@code maxBytes} is its {@code maxmemory}, or 0 if unlimited. */
-    public record NodeUsage(long keys, long bytes, long maxBytes) {}
+    /**
+     * A server's key count and memory use.
+     *
+     * @param keys the clients' keys in the topology's databases
+     * @param maxBytes its {@code maxmemory}, or 0 if unlimited
+     * @param keysByDatabase all keys in each nonempty database, whether it is served or not
+     */
+    public record NodeUsage(long keys, long bytes, long maxBytes, SortedMap<Integer, Long> keysByDatabase) {}
 
     /**
      * The Clockwise processes found in one node's {@code CLIENT LIST}.
@@ -139,15 +147,20 @@ public final class FleetProbe implements AutoCloseable {
         }
         NodeClient client = connections.clientFor(node);
         CompletableFuture<Long> reserved = FleetKind.of(table).countReservedKeys(client);
-        return client.info("keyspace")
-                .thenApply(
-                        info -> info.keysByDatabase().headMap(table.topology().databases()).values().stream()
-                                .mapToLong(Long::longValue)
-                                .sum())
-                .thenCombine(reserved, (keys, reservedKeys) -> Math.max(0, keys - reservedKeys))
-                .thenCombine(
-                        client.info("memory"),
-                        (keys, info) -> new NodeUsage(keys, info.number("used_memory"), info.number("maxmemory")))
+        CompletableFuture<InfoReply> keyspace = client.info("keyspace");
+        CompletableFuture<InfoReply> memory = client.info("memory");
+        return CompletableFuture.allOf(reserved, keyspace, memory)
+                .thenApply(done -> {
+                    SortedMap<Integer, Long> byDatabase = keyspace.join().keysByDatabase();
+                    long served = byDatabase.headMap(table.topology().databases()).values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum();
+                    return new NodeUsage(
+                            Math.max(0, served - reserved.join()),
+                            memory.join().number("used_memory"),
+                            memory.join().number("maxmemory"),
+                            byDatabase);
+                })
                 .whenComplete((usage, problem) -> {
                     usageByNode.compute(node.id(), (id, old) -> usage);
                     pendingUsageNodes.remove(node.id());

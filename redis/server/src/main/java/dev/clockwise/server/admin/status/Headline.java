@@ -61,6 +61,7 @@ public record Headline(
                         HealthHeadlines.of(commands, failingSince).stream(),
                         Stream.of(
                                         moveHeadline(fleet, commands),
+                                        UnservedKeysHeadline.of(fleet, commands),
                                         rejectionHeadline(fleet),
                                         suspectNodeHeadline(fleet),
                                         errorRateHeadline(fleet),

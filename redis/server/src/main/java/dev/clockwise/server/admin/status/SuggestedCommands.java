@@ -65,6 +65,12 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
         return commandIf(canPublish() && allNodes(node -> node.isUp() || node.isFailedOver()), "move", " --cancel");
     }
 
+    /** Suggests serving more databases. The command itself checks that their keys are on their owners. */
+    String raiseDatabases(int count) {
+        boolean safe = canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
+        return commandIf(safe, "move", " --databases " + count);
+    }
+
     String listRouters() {
         return commandIf(canPublish() && allNodes(NodeView::isUp), "topology routers", "");
     }
@@ -82,7 +88,8 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
         return List.of(view.target().topology().split("[/@,?]", -1)).contains(node.id());
     }
 
-    private boolean canPublish() {
+    /** Returns whether every router has responded, can use the store, and serves the same version. */
+    public boolean canPublish() {
         return allResponded
                 && views.stream()
                         .allMatch(view -> view.canUseStore()

@@ -1,0 +1,62 @@
+package dev.clockwise.server.admin.status;
+
+import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.topology.text.Formatting;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reports keys in databases beyond the topology's count, which no client of a router can reach. */
+final class UnservedKeysHeadline {
+
+    private static final int MAX_LISTED = 5;
+
+    private UnservedKeysHeadline() {}
+
+    static Optional<Headline> of(FleetSnapshot fleet, SuggestedCommands commands) {
+        int count = fleet.table().topology().databases();
+        SortedMap<Integer, Long> unserved = new TreeMap<>();
+        fleet.rows().stream()
+                .filter(row -> row.node().isActive())
+                .map(FleetSnapshot.NodeRow::usage)
+                .filter(Objects::nonNull)
+                .forEach(usage -> usage.keysByDatabase()
+                        .tailMap(count)
+                        .forEach((database, keys) -> unserved.merge(database, keys, Long::sum)));
+        if (unserved.isEmpty()) {
+            return Optional.empty();
+        }
+        long keys = unserved.values().stream().mapToLong(Long::longValue).sum();
+        String databases = Formatting.list(
+                unserved.keySet().stream().map(database -> "db" + database).toList(), MAX_LISTED);
+        int needed = unserved.lastKey() + 1;
+        Optional<String> obstacle = findObstacle(fleet, needed);
+        return Optional.of(new Headline(
+                Headline.Level.WARNING,
+                "unserved-keys",
+                keys == 1
+                        ? "1 key is in a database that is not served."
+                        : Formatting.count(keys) + " keys are in databases that are not served.",
+                "The servers have keys in " + databases + ", but the topology has \"databases: " + count
+                        + "\". Clients cannot reach them, and they block moves. "
+                        + obstacle.orElse("If they belong to this fleet, raise the count to " + needed + " or more.")
+                        + " Keys of other applications need a server of their own. See docs/reference/databases.md.",
+                null,
+                obstacle.isPresent() ? "" : commands.raiseDatabases(needed)));
+    }
+
+    /** Returns why raising the count is not enough. */
+    private static Optional<String> findObstacle(FleetSnapshot fleet, int needed) {
+        String thenRaise = ", and then raise the count to " + needed + ".";
+        if (fleet.table().isCluster() || needed > Topology.MAX_DATABASES) {
+            return Optional.of("Routers cannot serve these databases here, so copy the keys to one that is served.");
+        } else if (fleet.table().revision().storedReplicas() > 1) {
+            return Optional.of("To serve them, disable replication with clockwise move --replicas 1" + thenRaise);
+        }
+        return fleet.cluster().fleet().options().policy() == FailurePolicy.REROUTE
+                ? Optional.of("To serve them, restart the routers without \"policy: reroute\"" + thenRaise)
+                : Optional.empty();
+    }
+}
