@@ -14,6 +14,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A move that lowers the database count notices the clients of empty databases, and can be undone as printed. */
 @Tag("long")
 class DroppedDatabasesTest {
-    private static final Pattern UNDO = Pattern.compile("(?m)^(?:To undo|and then): clockwise (.*)$");
+    private static final Pattern UNDO =
+            Pattern.compile("(?m)^(?:To undo|and then|To restore the number of databases): clockwise (.*)$");
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -49,8 +51,7 @@ class DroppedDatabasesTest {
         assertStopped("move --yes --replicas 2");
         assertStopped("move --yes --databases 2");
         assertThat(select(router.openClient(), 2).call("LPUSH jobs first")).isEqualTo(":1\r\n");
-        assertThat(new String(worker.read(), UTF_8))
-                .contains("first");
+        assertThat(new String(worker.read(), UTF_8)).contains("first");
 
         String output =
                 operator.run(0, "move --yes --force --patience 10 --replicas 2").text();
@@ -67,7 +68,8 @@ class DroppedDatabasesTest {
         TestClient leaving = select(router.openClient(), 3);
         TestClient switching = select(router.openClient(), 2);
         select(router.openClient(), 1);
-        eventually(() -> assertThat(operator.run(1, "move --databases 2").text()).contains("database 3", "router "));
+        eventually(
+                () -> assertThat(operator.run(1, "move --databases 2").text()).contains("database 3", "router "));
 
         leaving.close();
         eventually(() -> assertThat(operator.run(1, "move --databases 2").text())
@@ -96,9 +98,7 @@ class DroppedDatabasesTest {
     @Test
     void unreadableClientListIsARisk() throws Exception {
         fleet.callNode("b", "ACL SETUSER default -client|list");
-        assertThat(operator.run(1, "move --yes --json --databases 1")
-                        .json()
-                        .findValuesAsString("text"))
+        assertThat(operator.run(1, "move --yes --json --databases 1").json().findValuesAsString("text"))
                 .anyMatch(text -> text.startsWith("cannot tell whether clients use the dropped databases"));
     }
 
@@ -106,7 +106,8 @@ class DroppedDatabasesTest {
     @Tag("exhaustive")
     void clientStopsAMoveIntoACluster() throws Exception {
         select(operator.startRouter().openClient(), 2).call("GET k");
-        String move = "move --yes " + fleet.topologyFile() + " " + fleet.startCluster(1, 0).name();
+        String move = "move --yes " + fleet.topologyFile() + " "
+                + fleet.startCluster(1, 0).name();
         assertThat(CommandRun.expecting(1, move).text()).contains("uses database 2");
     }
 
@@ -117,6 +118,21 @@ class DroppedDatabasesTest {
         Topology before = operator.revision().topology();
         String add = "move --yes --add c --address c=" + fleet.startNode("c").address();
         assertUndoRestores(operator.run(0, add + " --databases " + databases).text(), before);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void canceledMovePrintsHowToRestoreTheCount() throws Exception {
+        Topology before = operator.revision().topology();
+        String move = "move --yes --databases 2 --throttle 1keys/s --add c --address c="
+                + fleet.startNode("c").address();
+        CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> operator.run(2, move));
+        until(() -> operator.revision()
+                .next()
+                .filter(next -> next.nodes().size() == 3)
+                .isPresent());
+        operator.run(0, "move --cancel");
+        assertUndoRestores(run.join().text(), before);
     }
 
     private String assertStopped(String move) {

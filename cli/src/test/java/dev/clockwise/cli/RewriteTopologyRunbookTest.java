@@ -113,9 +113,7 @@ class RewriteTopologyRunbookTest {
     private String readServers() throws Exception {
         runbook.skipNext("topology apply");
         runbook.skipNext("status");
-        String servers = fleet.runningNodes().stream()
-                .map(this::address)
-                .collect(Collectors.joining(" "));
+        String servers = fleet.runningNodes().stream().map(this::address).collect(Collectors.joining(" "));
         return runbook.set("SERVERS", servers).runNext();
     }
 

@@ -1,6 +1,5 @@
 package dev.clockwise.cli.move;
 
-import java.util.function.Consumer;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.MoveCommandLine;
@@ -26,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the plan, preflight results and outcome of a move as text. */
@@ -206,10 +206,7 @@ final class MoveText {
                 terminal.println(label + MoveCommandLine.of(location, credentials, "--databases " + oldDatabases));
             }
         };
-        if (outcome.status() == MoveOutcome.Status.OVERTAKEN) {
-            return;
-        }
-        if (outcome.status() == MoveOutcome.Status.FAILED) {
+        if (outcome.status() == MoveOutcome.Status.FAILED || outcome.status() == MoveOutcome.Status.OVERTAKEN) {
             printDatabasesUndo.accept(RESTORE_DATABASES);
             return;
         }

@@ -1,8 +1,5 @@
 package dev.clockwise.mover.preflight;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
-import dev.clockwise.topology.text.Formatting;
 import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
 
 import dev.clockwise.Node;
@@ -16,10 +13,13 @@ import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 

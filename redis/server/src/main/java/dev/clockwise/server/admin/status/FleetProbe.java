@@ -1,7 +1,5 @@
 package dev.clockwise.server.admin.status;
 
-import java.util.SortedMap;
-import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.inspect.MoveReport;
@@ -13,10 +11,12 @@ import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.wire.reply.InfoReply;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

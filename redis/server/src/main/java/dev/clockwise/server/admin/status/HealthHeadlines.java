@@ -1,11 +1,11 @@
 package dev.clockwise.server.admin.status;
 
-import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
@@ -400,7 +400,10 @@ public final class HealthHeadlines {
         return headline(
                 "store",
                 Headline.describeNodes(
-                        worst.node(), count, "is waiting for the topology store.", "are waiting for the topology store."),
+                        worst.node(),
+                        count,
+                        "is waiting for the topology store.",
+                        "are waiting for the topology store."),
                 "The servers answer, so leave them running. After a restart or a flush, a router uses a server only"
                         + " once the store confirms that no keys have moved. Start the store, or restore access to it for "
                         + reporters() + ". The nodes then return by themselves. See " + GUIDE

@@ -67,7 +67,8 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
 
     /** Suggests serving more databases. The command itself checks that their keys are on their owners. */
     String raiseDatabases(int count) {
-        boolean safe = canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
+        boolean safe =
+                canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
         return commandIf(safe, "move", " --databases " + count);
     }
 
