@@ -1,8 +1,8 @@
-# Run ./release first, and then: docker build -t clockwise:1.3.0 .
+# Run ./release first, and then: docker build -t clockwise .
 FROM eclipse-temurin:17-jre
-ADD dist/target/clockwise-1.3.0.tar.gz /opt/
+ADD dist/target/clockwise-*.tar.gz /opt/
 # The first start writes the class archive.
-RUN mv /opt/clockwise-1.3.0 /opt/clockwise && /opt/clockwise/bin/clockwise --version \
+RUN mv /opt/clockwise-* /opt/clockwise && /opt/clockwise/bin/clockwise --version \
     && install -d -o 10001 -g 10001 /var/lib/clockwise
 USER 10001:10001
 ENV CLOCKWISE_STATE=/var/lib/clockwise

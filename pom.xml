@@ -4,7 +4,7 @@
 
   <groupId>dev.clockwise</groupId>
   <artifactId>clockwise-parent</artifactId>
-  <version>1.3.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>Clockwise</name>
@@ -42,6 +42,9 @@
   </modules>
 
   <properties>
+    <!-- The version of all modules. See "Releasing" in CONTRIBUTING.md. -->
+    <revision>1.4.0</revision>
+
     <lint.excluded>generated-sources/|generated-test-sources/</lint.excluded>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -441,6 +444,10 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
+      <resource>
+        <directory>src/main/filtered-resources</directory>
+        <filtering>true</filtering>
+      </resource>
       <!-- Every jar carries the licence. -->
       <resource>
         <directory>${maven.multiModuleProjectDirectory}</directory>
@@ -450,6 +457,30 @@
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>
+
+    <plugins>
+      <!-- Maven 3 would publish the POMs with an unresolved revision, which no other build could use. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <!-- Later versions need Maven 3.9. -->
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <id>flatten</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
 
     <pluginManagement>
       <plugins>

@@ -32,7 +32,7 @@ spec:
       securityContext: { runAsNonRoot: true, fsGroup: 10001 }
       containers:
         - name: router
-          image: clockwise:1.3.0
+          image: CLOCKWISE_IMAGE
           args: [up, -c, /etc/clockwise/server.yaml, --log, json]
           env: [{ name: CLOCKWISE_JAVA_OPTS, value: -Xmx256m }]
           resources: { requests: { cpu: 1, memory: 768Mi }, limits: { memory: 768Mi } }

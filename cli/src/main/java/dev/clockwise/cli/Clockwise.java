@@ -49,7 +49,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Entry point of the {@code clockwise} command. Dispatches to a subcommand and reports errors. */
 @Command(
         name = "clockwise",
-        version = "clockwise " + Version.NUMBER,
+        versionProvider = Version.class,
         mixinStandardHelpOptions = true,
         scope = CommandLine.ScopeType.INHERIT,
         description = "Inspect key placement, plan topology changes, and route and reshard Redis fleets.",

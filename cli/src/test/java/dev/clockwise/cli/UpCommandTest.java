@@ -3,6 +3,7 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.cli.terminal.ExitCodes;
+import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.local.LocalRedis;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -115,7 +116,7 @@ class UpCommandTest {
             assertThat(up.get("/metrics").body())
                     .contains("clockwise_commands_total{cluster=\"redis\",kind=\"overwrite\",node=\"" + owner
                             + "\",outcome=\"answered\"} 1.0")
-                    .contains("version=\"1.3.0\"");
+                    .contains("version=\"" + Version.NUMBER + "\"");
             up.process().destroy(); // SIGTERM
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(Files.readString(up.log()).lines())

@@ -28,6 +28,12 @@ class UpgradeTrialTest {
 
     @Test
     @Tag("exhaustive")
+    void rollingUpgradeFromRelease12LosesNoAcknowledgedWrite() throws Exception {
+        upgradeFrom(BaselineRelease.commandOfRelease12(), true);
+    }
+
+    @Test
+    @Tag("exhaustive")
     void rollingUpgradeFromRelease11LosesNoAcknowledgedWrite() throws Exception {
         upgradeFrom(BaselineRelease.commandOfRelease11(), true);
     }
