@@ -126,7 +126,7 @@ class DroppedDatabasesTest {
         Topology before = operator.revision().topology();
         String move = "move --yes --databases 2 --throttle 1keys/s --add c --address c="
                 + fleet.startNode("c").address();
-        CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> operator.run(2, move));
+        CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(() -> operator.run(1, move));
         until(() -> operator.revision()
                 .next()
                 .filter(next -> next.nodes().size() == 3)

@@ -136,7 +136,8 @@ class MoveReplicasTest {
     void deadNodesAreReplacedAndRemovedWithoutContactingThem() throws Exception {
         operator.startNodes(4, 1);
         operator.startRouter();
-        assertThat(findings(operator.run(0, "move --replicas 2 --yes --json"))).containsOnly("warning memory");
+        assertThat(findings(operator.run(0, "move --replicas 2 --yes --json")))
+                .containsOnly("warning growing-keys", "warning memory");
         failOver("b");
         assertThat(findings(operator.run(2, "move --replicas 1 --yes --json"))).contains("refused not-in-sync");
         assertThat(findings(operator.run(0, "move --weight a=2 --yes --json")))

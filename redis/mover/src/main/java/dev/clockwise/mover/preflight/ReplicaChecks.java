@@ -40,6 +40,9 @@ final class ReplicaChecks {
         checks.checkSpread(active, after.replicas());
         checks.checkAddresses(current.topology().nodes());
         checks.checkAddresses(active);
+        if (current.storedReplicas() == 1 && after.replicas() > 1) {
+            checks.warnOfKeyLimit();
+        }
         current.replication()
                 .ifPresent(replicationState ->
                         checks.findings.addAll(SyncStateChecks.check(current.topology(), replicationState, after)));
@@ -58,7 +61,6 @@ final class ReplicaChecks {
             checks.checkStoreAccess(routers);
             if (moving.reversed().copiesAfter() == 1) {
                 checks.checkRouterSupport(routers);
-                checks.warnOfKeyLimit();
             }
         }
         return checks.findings;

@@ -119,7 +119,10 @@ class PreflightTest {
         TopologySource source = new FixedTopologySource(before);
         Preflight preflight =
                 Preflight.ofReplication(source, source.current(), before.withReplicas(2), false, options -> options);
-        assertThat(findingsText(preflight)).hasLineCount(1).contains("node \"n0\"", "no maxmemory", "\"n1\"", "2 more");
+        assertThat(findingsText(preflight))
+                .hasLineCount(2)
+                .startsWith("WARNING growing-keys")
+                .contains("node \"n0\"", "no maxmemory", "\"n1\"", "2 more");
         assertThat(preflight.withFindings(List.of()).findings())
                 .isEqualTo(preflight.findings())
                 .flatMap(PreflightFinding::nodes)
