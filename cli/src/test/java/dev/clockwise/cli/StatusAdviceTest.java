@@ -81,6 +81,16 @@ class StatusAdviceTest {
     }
 
     @Test
+    void nodeThatAnEarlierReleaseReportsAsDownIsWaitingForTheStore() throws IOException {
+        String detail = "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
+                + " so new connections are refused until the store is readable";
+
+        assertThat(status(serve(new Response().down("a", "in-sync", detail))))
+                .contains("a is waiting for the topology store", "Start the store")
+                .doesNotContain("paused or unreachable");
+    }
+
+    @Test
     void silentNodeIsNotReplacedUntilEveryConnectedRouterWasAsked() throws IOException {
         String firstRouter = serve(failoverResponse(TIMEOUT).connectedRouters(2));
 
