@@ -40,6 +40,9 @@ final class ReplicaChecks {
         checks.checkSpread(active, after.replicas());
         checks.checkAddresses(current.topology().nodes());
         checks.checkAddresses(active);
+        if (current.storedReplicas() == 1 && after.replicas() > 1) {
+            checks.warnOfKeyLimit();
+        }
         current.replication()
                 .ifPresent(replicationState ->
                         checks.findings.addAll(SyncStateChecks.check(current.topology(), replicationState, after)));
@@ -153,6 +156,16 @@ final class ReplicaChecks {
                             + " replication.largestKey (1 MiB unless set): split "
                             + Formatting.list(large, 2 * MAX_LISTED));
         }
+    }
+
+    /** Warns regardless of the current keys, because a queue is normally short or absent until its workers stall. */
+    private void warnOfKeyLimit() {
+        add(
+                WARNING,
+                "growing-keys",
+                "a queue or other collection that grows beyond replication.largestKey (1 MiB unless set, about 2,600"
+                        + " jobs of 400 bytes) rejects new entries with KEYTOOLARGE: cap its length, raise that limit,"
+                        + " or use Redis replicas instead (docs/reference/sentinel.md)");
     }
 
     private void checkEviction(List<ServerSurvey> targets) {
