@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.CustomCommandServer;
+import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how the router discovers additional commands from the COMMAND replies of its nodes. The arguments of {@code
@@ -162,6 +166,54 @@ class LearnedCommandsTest {
         client.call("MULTI");
         assertThat(client.call("FT.SEARCH index word")).contains("is refused");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+    }
+
+    /** Each module declares only the first argument as a key. {@code @} is a key on node a, and {@code #} the other key. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "JSON.MGET @ # $.name",
+                "JSON.MSET @ $ 1 # $ 2",
+                "CMS.MERGE @ 2 @ # WEIGHTS 1 2",
+                "TDIGEST.MERGE @ 1 # OVERRIDE",
+                "TS.CREATERULE @ # AGGREGATION avg 1000",
+                "TS.DELETERULE @ #"
+            })
+    void moduleCommandsAreRoutedByTheKeysThatTheyDoNotDeclare(String line) throws Exception {
+        String specs = "*1\r\n" + command(line.substring(0, line.indexOf(' ')), -1, "write", 1, 1);
+        TestRouter router = fleet.startRouter(
+                fleet.add(new CustomCommandServer(specs)).port(),
+                fleet.add(new CustomCommandServer(specs)).port());
+        TestClient client = router.openClient();
+        String onNodeA = line.replace("@", keyOf(router, "a"));
+
+        awaitReply(client, onNodeA.replace("#", keyOf(router, "a")), "+OK");
+        assertThat(client.call(onNodeA.replace("#", keyOf(router, "b")))).startsWith("-CROSSNODE");
+    }
+
+    @Test
+    @Tag("long")
+    void compactionRulesAreRefusedWithReplication() throws Exception {
+        ReplicatedRouter router = fleet.startReplicated(2, 1);
+        CustomCommandServer withModule =
+                fleet.add(new CustomCommandServer("*1\r\n" + command("ts.createrule", -6, "write", 1, 2)));
+        TestClient client = router.openClient();
+        router.serve(router.topology().plus(TestFleet.node("c", withModule.port())));
+        awaitReply(client, "TS.CREATERULE", "-ERR wrong number");
+        router.serve(router.topology().minus("c"));
+        router.startReplication(topology -> topology.withReplicas(2));
+
+        assertThat(client.call("TS.CREATERULE {t}raw {t}hourly AGGREGATION avg 1000"))
+                .startsWith("-ERR command 'ts.createrule' is refused");
+    }
+
+    /** RedisTimeSeries 1.4 declares the filter as a key. */
+    @Test
+    void timeSeriesIndexQueryIsNotRoutedByItsFilter() throws Exception {
+        CustomCommandServer node =
+                fleet.add(new CustomCommandServer("*1\r\n" + command("ts.queryindex", -1, "readonly", 1, 1)));
+        TestClient client = fleet.startRouter(node.port()).openClient();
+        assertThat(awaitReply(client, "TS.QUERYINDEX room=1", "-ERR command")).contains("it has no keys");
     }
 
     @Test

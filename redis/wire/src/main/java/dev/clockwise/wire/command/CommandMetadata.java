@@ -87,7 +87,8 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
                 specs.add(KeySpec.range(asInt(fields.get(3)), asInt(fields.get(4)), asInt(fields.get(5))));
             }
             String name = fields.get(0).toString().toLowerCase(Locale.ROOT);
-            return new CommandMetadata(name, asInt(fields.get(1)), identifiers(fields.get(2)), specs);
+            return new CommandMetadata(
+                    name, asInt(fields.get(1)), identifiers(fields.get(2)), ModuleKeys.correct(name, specs));
         } catch (IllegalArgumentException | ArithmeticException e) {
             return null;
         }
