@@ -1,8 +1,8 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.catalog.ScriptRegistry;
-import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.connection.Call;
@@ -108,10 +108,8 @@ public abstract class AbstractBackend implements Backend {
     public final void send(Command command, ReplyJoiner joiner) {
         switch (command.routingMode()) {
             case KEYED, SPLIT -> sendKeyed(command, joiner);
-            case EVERY -> {
-                scripts.record(command.spec(), command.request());
+            case EVERY ->
                 broadcast(command, needsOnlyReachableNodes(command.spec()) ? skippingUnreachable(joiner) : joiner);
-            }
             case ANY, CHANNEL -> sendPlan(command, plan(command), joiner);
             default ->
                 throw new IllegalArgumentException(
@@ -119,9 +117,9 @@ public abstract class AbstractBackend implements Backend {
         }
     }
 
-    /** Returns true for the broadcasts that client libraries send before a script, whatever its keys are. */
+    /** Returns true for the broadcast that client libraries send before a script, whatever its keys are. */
     protected static boolean needsOnlyReachableNodes(CommandSpec spec) {
-        return spec.name().equals("script|load") || spec.name().equals("script|exists");
+        return spec.name().equals("script|load");
     }
 
     /** Returns a joiner that ignores unreachable nodes, unless all are. They receive a missed script later. */
@@ -133,7 +131,7 @@ public abstract class AbstractBackend implements Backend {
                         .matcher(replies[i].toString(StandardCharsets.UTF_8))
                         .lookingAt()) {
                     answered.add(replies[i]);
-                } else if (!isRead(spec)) {
+                } else {
                     scripts.reloadLater(table, plan.parts().get(i).node());
                 }
             }
@@ -277,13 +275,31 @@ public abstract class AbstractBackend implements Backend {
 
     /** Writes a call to the shared connection of a node. */
     protected void writeToNode(Command command, Node node, Call call) {
-        ClientSession session = command.session();
+        writeToConnection(command, command.session().connection(node), call);
+    }
+
+    /** Writes a call to a shared connection, together with its script if the server may lack that. */
+    public final void writeToConnection(Command command, NodeConnection connection, Call call) {
         CommandSpec spec = command.spec();
-        session.send(session.connection(node), call.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
+        Script script = command.script();
+        if (script != null && spec.callsScriptBySha()) {
+            ScriptSender.send(command, scriptOnServers(script), connection, call);
+        } else {
+            command.session().send(connection, call.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
+        }
+    }
+
+    /** Returns a client's script in the form in which this backend runs it. */
+    protected Script scriptOnServers(Script script) {
+        return script;
     }
 
     /** Queues a retry of a command. Returns false if the failure must be reported to the client. */
     protected final boolean tryRetry(Command command, Node node, Failure failure) {
+        if (failure.kind() == Failure.Kind.NO_SCRIPT) {
+            command.request().restoreOffsets();
+            return command.retryOnce(failure, Node.NONE);
+        }
         return failure.equals(ReplicaReader.RETRY_ON_PRIMARY)
                 ? command.retryIgnoringReadPolicy()
                 : tryReroute(command, node, failure);

@@ -1,6 +1,7 @@
 package dev.clockwise.router.backend;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.connection.Failure;
@@ -32,6 +33,7 @@ public final class Command {
     private OptionalLong heldAtNanos = OptionalLong.empty();
     private @Nullable Failure firstFailure;
     private Node failedNode = Node.NONE;
+    private @Nullable Script script;
     private boolean scriptsResolved;
     private boolean failedOver;
     private boolean ignoresReadPolicy;
@@ -180,6 +182,15 @@ public final class Command {
 
     public void heldAtNanos(OptionalLong nanoTime) {
         heldAtNanos = nanoTime;
+    }
+
+    /** Returns the script that the command runs, or null if it runs none or the router does not have it. */
+    public @Nullable Script script() {
+        return script;
+    }
+
+    public void script(@Nullable Script known) {
+        script = known;
     }
 
     /** Returns whether the scripts that the command refers to have already been looked up on the nodes. */

@@ -78,7 +78,7 @@ public record Redirect(Kind kind, String error) {
         boolean retryable = switch (failure.kind()) {
             case DOWN, UNREACHED -> true;
             case UNKNOWN -> readOnly;
-            case BUSY, OVERLOADED, STALE -> false;
+            case BUSY, OVERLOADED, STALE, NO_SCRIPT -> false;
         };
         return retryable ? new Redirect(Kind.DOWN, failure.error()) : null;
     }

@@ -18,7 +18,6 @@ import dev.clockwise.router.reads.ReplicaMonitor;
 import dev.clockwise.router.reads.Shard;
 import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.wire.command.CommandKind;
-import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -135,7 +134,6 @@ public final class ReplicaReader {
             return;
         }
         ClientSession session = command.session();
-        CommandSpec spec = command.spec();
         NodeConnection connection =
                 replica == null ? session.connection(node) : replica.connection(loop, session.protocol());
         meter.inZone(replica == null ? monitor.zoneOf(node) : replica.zone())
@@ -143,8 +141,8 @@ public final class ReplicaReader {
                 .increment();
         command.client().onReplicaRead();
 
-        Call attempt = new ReplicaCall(backend, command, node, call, replica, connection);
-        session.send(connection, attempt.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
+        backend.writeToConnection(
+                command, connection, new ReplicaCall(backend, command, node, call, replica, connection));
     }
 
     private void sendToPrimary(AbstractBackend backend, Command command, Node node, Call call) {

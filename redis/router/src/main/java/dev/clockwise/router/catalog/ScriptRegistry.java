@@ -3,7 +3,6 @@ package dev.clockwise.router.catalog;
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -13,18 +12,11 @@ import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.Value;
-import dev.clockwise.wire.resp.ValueParser;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,32 +25,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads scripts and function libraries into nodes that join or restart. Redis cannot list its scripts, so the router
- * caches the ones that clients send with SCRIPT LOAD. Function libraries are copied from other nodes.
+ * Loads scripts and function libraries into nodes that join or restart. The scripts are those that clients have sent
+ * with SCRIPT LOAD, and may call through routers that do not have them. Function libraries are copied from other nodes.
  *
- * <p>Scripts may be recorded and reloads scheduled from any thread; everything else runs in one event loop.
+ * <p>Reloads may be scheduled from any thread; everything else runs in one event loop.
  */
 public final class ScriptRegistry implements TableWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ScriptRegistry.class);
 
     private static final int MAX_SCRIPTS = 1000;
-    private static final int MAX_BYTES = 4 << 20;
     private static final int MAX_SOURCE_NODES = 3;
     private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FleetLoop loop;
     private final Function<RoutingTable, ScriptPolicy> policies;
 
-    /** Scripts by SHA-1, in eviction order (oldest first). */
-    private final Map<String, Value.Text> scriptsBySha = new LinkedHashMap<>();
-
-    /** The ids of the nodes that have received all cached scripts. */
-    private final Set<String> upToDateNodeIds = ConcurrentHashMap.newKeySet();
+    private final ScriptCache cache = new ScriptCache();
 
     /** The last seen {@code run_id} of each server. */
     private final Map<Endpoint, String> runIds = new HashMap<>();
@@ -66,7 +52,6 @@ public final class ScriptRegistry implements TableWatcher {
     /** The scheduled reloads, at most one per node, however many changes it has missed. */
     private final Map<Endpoint, Runnable> reloads = new ConcurrentHashMap<>();
 
-    private long cachedBytes;
     private RoutingTable currentTable;
 
     public ScriptRegistry(FleetLoop loop, RoutingTable currentTable, Function<RoutingTable, ScriptPolicy> policies) {
@@ -75,9 +60,13 @@ public final class ScriptRegistry implements TableWatcher {
         this.currentTable = currentTable;
     }
 
+    /** Returns the scripts that this router has. */
+    public ScriptCache cache() {
+        return cache;
+    }
+
     /** Starts tracking the nodes, including joining nodes if the router starts during a move. */
     public void start() {
-        currentTable.active().forEach(node -> upToDateNodeIds.add(node.id()));
         currentTable.joining().forEach(node -> copyWithRetries(currentTable, node));
         currentTable.activeOrJoining().forEach(this::onConnected);
     }
@@ -99,18 +88,8 @@ public final class ScriptRegistry implements TableWatcher {
         }
     }
 
-    /** Records the effect of a client's SCRIPT LOAD or SCRIPT FLUSH, and ignores other commands. */
-    public void record(CommandSpec spec, Request request) {
-        if (spec.name().equals("script|load")) {
-            add(request.argument(2));
-        } else if (spec.name().equals("script|flush")) {
-            clear();
-        }
-    }
-
     /** Schedules a reload of all scripts and functions on a node that has missed a change. */
     public void reloadLater(RoutingTable table, Node node) {
-        upToDateNodeIds.remove(node.id());
         if (reloads.put(Endpoint.of(node), () -> copyWithRetries(table, node)) == null) {
             loop.schedule(RETRY_DELAY_NANOS, () -> runScheduledReload(node));
         }
@@ -121,67 +100,6 @@ public final class ScriptRegistry implements TableWatcher {
         if (reload != null) {
             reload.run();
         }
-    }
-
-    private synchronized void add(ByteBuf body) {
-        if (body.readableBytes() > MAX_BYTES) {
-            return;
-        }
-        Value.Text script = new Value.Text(ByteBufUtil.getBytes(body));
-        String sha = Sha1.hex(script.bytes());
-        if (scriptsBySha.remove(sha) == null) {
-            cachedBytes += script.bytes().length;
-        }
-        scriptsBySha.put(sha, script);
-        for (Iterator<Value.Text> oldest = scriptsBySha.values().iterator();
-                cachedBytes > MAX_BYTES || scriptsBySha.size() > MAX_SCRIPTS;
-                oldest.remove()) {
-            cachedBytes -= oldest.next().bytes().length;
-        }
-    }
-
-    private synchronized void clear() {
-        scriptsBySha.clear();
-        cachedBytes = 0;
-    }
-
-    private synchronized List<Value.Text> snapshot() {
-        return List.copyOf(scriptsBySha.values());
-    }
-
-    /** Returns the script of an EVAL or EVALSHA, or null if it is unknown. */
-    private synchronized Value.@Nullable Text scriptOf(CommandSpec spec, ByteBuf frame) {
-        Value.Text argument =
-                (Value.Text) ValueParser.parse(ValueParser.elements(frame).get(1));
-        return spec.name().startsWith("evalsha")
-                ? scriptsBySha.get(argument.toString().toLowerCase(Locale.ROOT))
-                : argument;
-    }
-
-    /**
-     * Sends SCRIPT LOAD before an EVALSHA if the node may lack the script, for example because it was just promoted.
-     */
-    public void preload(NodeConnection connection, CommandSpec spec, ByteBuf frame) {
-        if (spec.isScript()
-                && spec.name().startsWith("evalsha")
-                && !upToDateNodeIds.contains(connection.node().id())) {
-            Value.Text script = scriptOf(spec, frame);
-            if (script != null) {
-                CompletableFuture<?> unused = connection.client().execute("SCRIPT", "LOAD", script.bytes());
-            }
-        }
-    }
-
-    /**
-     * Returns whether a script may have called PUBLISH before its first write was rejected. Redis rejects a script with
-     * a shebang line before it starts, so such a script has published nothing.
-     */
-    public boolean mayHavePublished(CommandSpec spec, ByteBuf frame) {
-        if (!spec.name().startsWith("eval")) {
-            return false;
-        }
-        Value.Text script = scriptOf(spec, frame);
-        return script == null || script.toString().matches("(?is)(?!#!).*publish.*");
     }
 
     @Override
@@ -204,7 +122,6 @@ public final class ScriptRegistry implements TableWatcher {
                 .filter(node -> !isInUse(node) || stale.contains(node))
                 .toList();
         currentTable = newTable;
-        upToDateNodeIds.removeIf(id -> newTable.topology().node(id).isEmpty());
         runIds.keySet()
                 .retainAll(newTable.activeOrJoining().stream().map(Endpoint::of).collect(Collectors.toSet()));
         nodesToLoad.forEach(this::onConnected);
@@ -228,8 +145,6 @@ public final class ScriptRegistry implements TableWatcher {
                     .whenComplete((done, error) -> {
                         if (error != null) {
                             reloadLater(before, node);
-                        } else if (isInUse(node)) {
-                            upToDateNodeIds.add(node.id());
                         }
                     });
         }
@@ -242,7 +157,8 @@ public final class ScriptRegistry implements TableWatcher {
             ScriptPolicy policy,
             Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched) {
         NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
-        List<Value.Text> bodies = snapshot();
+        List<Value.Text> bodies =
+                cache.loadedBodies(MAX_SCRIPTS).stream().map(Value.Text::new).toList();
         CompletableFuture<Void> scripts = CompletableFuture.allOf(
                 load(connection, "SCRIPT", bodies),
                 Futures.allOf(bodies.stream()

@@ -3,6 +3,7 @@ package dev.clockwise.router.command;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.catalog.CommandDiscovery;
+import dev.clockwise.router.catalog.ScriptCache;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
@@ -40,6 +41,7 @@ public final class RedisCommands {
     private final ClientRegistry clients;
     private final ClientPolicy clientPolicy;
     private final CommandDiscovery discovery;
+    private final ScriptCache scriptCache;
     private final Sampler sampler;
 
     private final Set<RedisClient> localClients = new LinkedHashSet<>();
@@ -56,6 +58,7 @@ public final class RedisCommands {
         this.loop = loop;
         this.backends = backends;
         this.discovery = shared.discovery();
+        this.scriptCache = shared.scripts();
         this.clients = shared.clients();
         this.clientPolicy = clientPolicy;
         this.sampler = new Sampler(loop, shared.samples());
@@ -129,7 +132,9 @@ public final class RedisCommands {
             pending.allowPostponing(request.frame());
         }
         sampler.onCommand(backend.planner(), spec, request, session.database());
-        executor.execute(client, new Command(client, spec, routingMode, request, pending), backend);
+        Command command = new Command(client, spec, routingMode, request, pending);
+        client.scripts().onCommand(command);
+        executor.execute(client, command, backend);
         return true;
     }
 
@@ -202,6 +207,11 @@ public final class RedisCommands {
             return "ERR command '" + spec.name()
                     + "' is refused: a search index covers only one node's keys; use a topology with one node";
         }
+        // With a rule, TS.ADD also writes a key that its request does not name.
+        if (spec.name().equals("ts.createrule") && loop.table().membership() != null) {
+            return "ERR command 'ts.createrule' is refused: neither a compaction rule nor its results would be"
+                    + " replicated; use nodes with Redis replicas instead of the topology's 'replicas'";
+        }
         if (spec.routingMode() == RoutingMode.EVERY
                 && spec.name().startsWith("slowlog|")
                 && !clientPolicy.slowlogUsers().contains(client.user())) {
@@ -222,7 +232,7 @@ public final class RedisCommands {
         private long lastGeneration;
 
         ConnectedClient(ClientSession session, Compatibility compatibility) {
-            super(session, compatibility.splitTransactions(), compatibility.exactSubscribers());
+            super(session, scriptCache, compatibility.splitTransactions(), compatibility.exactSubscribers());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.clockwise.router.connection;
 
 import io.netty.buffer.ByteBuf;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +14,12 @@ public abstract class CallAttempt extends Call {
 
     /** Creates an attempt. The underlying call is never sent directly. */
     protected CallAttempt(Call call) {
-        super(call.frame().retain(), call.isRead());
+        this(call, ByteBuf::retain);
+    }
+
+    /** Creates an attempt that sends, and takes ownership of, another form of the underlying call's frame. */
+    protected CallAttempt(Call call, UnaryOperator<ByteBuf> rewrite) {
+        super(rewrite.apply(call.frame()), call.isRead());
         this.call = call;
         asTransaction(call.queuedKinds());
     }
@@ -45,6 +51,11 @@ public abstract class CallAttempt extends Call {
     /** Fails the underlying call. */
     public final void finish(Failure failure) {
         call.fail(failure);
+    }
+
+    @Override
+    protected boolean isError(ByteBuf reply) {
+        return call.isError(reply);
     }
 
     @Override

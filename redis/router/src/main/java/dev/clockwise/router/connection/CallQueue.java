@@ -162,6 +162,13 @@ final class CallQueue implements PendingCalls.Listener {
                 || (link.isWritable() && unansweredBytes < dialer.memory().backlogLimit());
     }
 
+    /** Returns the channel on which a new call would be written at once, or null if the call would wait or fail. */
+    @Nullable
+    NodeLink readyChannel() {
+        boolean ready = serving && !closed && !down && !isPaused() && !guard.mustWait();
+        return ready && !transactions().isProbing() ? link : null;
+    }
+
     void whenWritable(Runnable resume) {
         onWritable.add(resume);
     }

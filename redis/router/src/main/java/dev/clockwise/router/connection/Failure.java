@@ -24,6 +24,8 @@ public record Failure(Kind kind, String text, @Nullable DisconnectReason cause) 
         OVERLOADED("OVERLOADED"),
         /** Not executed: the call's keys started moving while it was queued. */
         STALE("TRYAGAIN"),
+        /** Not executed: the node has lost the script. */
+        NO_SCRIPT("NOSCRIPT"),
         /** The request may have reached the node, so its outcome is unknown. It is never resent. */
         UNKNOWN("OUTCOMEUNKNOWN");
 
@@ -40,7 +42,7 @@ public record Failure(Kind kind, String text, @Nullable DisconnectReason cause) 
 
         Outcome outcome() {
             return switch (this) {
-                case STALE, DOWN, UNREACHED -> Outcome.DOWN;
+                case STALE, NO_SCRIPT, DOWN, UNREACHED -> Outcome.DOWN;
                 case OVERLOADED, BUSY -> Outcome.OVERLOADED;
                 case UNKNOWN -> Outcome.UNKNOWN;
             };

@@ -217,6 +217,12 @@ public final class NodeConnection {
         queue.whenWritable(resume);
     }
 
+    /** Returns the scripts of the channel that the next call will use, or null if that channel is not known yet. */
+    public @Nullable LoadedScripts loadedScripts() {
+        NodeLink channel = queue.readyChannel();
+        return channel == null ? null : channel.loadedScripts();
+    }
+
     /** Sends a call. It is queued while connecting, and fails immediately if the node is down. */
     public void send(Call call) {
         connector.send(call);

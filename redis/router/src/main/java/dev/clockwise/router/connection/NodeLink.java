@@ -90,6 +90,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** The first bytes of the reply that is being dropped for lack of memory; otherwise null. */
     private byte @Nullable [] droppedPrefix;
 
+    private @Nullable LoadedScripts loadedScripts;
     private boolean closed;
     private boolean paused;
 
@@ -131,6 +132,13 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** Returns the time of the last socket read, or the creation time if nothing has been read. */
     long lastReadNanos() {
         return lastReadNanos;
+    }
+
+    LoadedScripts loadedScripts() {
+        if (loadedScripts == null) {
+            loadedScripts = new LoadedScripts();
+        }
+        return loadedScripts;
     }
 
     boolean isWritable() {

@@ -2,6 +2,7 @@ package dev.clockwise.router.redis;
 
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ReplicaReader;
+import dev.clockwise.router.catalog.ScriptCache;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.cluster.routing.ClusterBackend;
@@ -36,6 +37,10 @@ final class BackendSelector {
         this.scripts = new ScriptRegistry(control, fleet.table(), this::scriptPolicy);
         control.watch(scripts);
         control.eventLoop().execute(scripts::start);
+    }
+
+    ScriptCache scriptCache() {
+        return scripts.cache();
     }
 
     private enum Mode {

@@ -109,7 +109,7 @@ public final class RedisRouter implements AutoCloseable {
             controlLoop.eventLoop().execute(() -> cache.onTableChanged(controlLoop.table()));
         }
         nearCache = cache;
-        shared = new SharedCommandState(discovery, clients, fleet.waits(), samples);
+        shared = new SharedCommandState(discovery, backends.scriptCache(), clients, fleet.waits(), samples);
     }
 
     /** Creates the command handler for one event loop's clients. */

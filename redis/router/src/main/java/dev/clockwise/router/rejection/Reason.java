@@ -19,6 +19,7 @@ public enum Reason {
     OUTCOME_UNKNOWN(Severity.OUTAGE, "OUTCOMEUNKNOWN|ERR unexpected reply", "see docs/guides/failures.md"),
     REPLICATION(Severity.OUTAGE, "NOREPLICAS|OOM", "see docs/reference/replication.md"),
     NO_USERS(Severity.WARNING, "ERR AUTH", "add 'users' to the server document, or remove the client's password"),
+    NO_SCRIPT(Severity.WARNING, "NOSCRIPT", "load the script with SCRIPT LOAD through every router"),
     AUTH(Severity.ROUTINE, "NOAUTH|WRONGPASS", "check the client's user and password"),
     INVALID(
             Severity.ROUTINE,

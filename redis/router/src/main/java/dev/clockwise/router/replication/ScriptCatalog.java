@@ -48,7 +48,11 @@ public final class ScriptCatalog {
 
     /** Returns the wrapped form of a script, and caches it. */
     public Wrapped wrap(byte[] script) {
-        String clientSha = Sha1.hex(script);
+        return wrap(Sha1.hex(script), script);
+    }
+
+    /** Like {@link #wrap(byte[])}, for a script whose SHA is known. */
+    public Wrapped wrap(String clientSha, byte[] script) {
         Wrapped wrapped = find(clientSha);
         if (wrapped == null || wrapped.text().length == 0) {
             byte[] text = ScriptWrapper.wrap(script, clientSha);

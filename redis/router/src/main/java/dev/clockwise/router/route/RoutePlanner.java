@@ -275,7 +275,9 @@ public class RoutePlanner {
 
     /** Returns whether the command runs on the unsharded node if it declares no keys. */
     public final boolean defaultsToUnshardedNode(CommandSpec spec) {
-        return spec.isScript() && table.topology().sharding().isPresent();
+        return spec.isScript()
+                && spec.routingMode() != RoutingMode.EVERY
+                && table.topology().sharding().isPresent();
     }
 
     /** Returns the node for a command without keys. */

@@ -8,6 +8,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.CommandDiscovery;
+import dev.clockwise.router.catalog.ScriptCache;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.client.ClientSession;
@@ -238,6 +239,7 @@ class CommandExecutorTest {
                                 ClientPolicy.OPEN,
                                 new SharedCommandState(
                                         CommandDiscovery.start(loop),
+                                        new ScriptCache(),
                                         new ClientRegistry(),
                                         router.fleet().waits(),
                                         KeySampleSink.NONE))
@@ -327,6 +329,7 @@ class CommandExecutorTest {
                             ClientPolicy.OPEN,
                             new SharedCommandState(
                                     CommandDiscovery.start(loop),
+                                    new ScriptCache(),
                                     new ClientRegistry(),
                                     router.fleet().waits(),
                                     KeySampleSink.NONE))

@@ -3,6 +3,7 @@ package dev.clockwise.router.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
@@ -307,6 +308,29 @@ abstract class CommandConformance {
         }
         assertSameReplies("SCRIPT FLUSH", "SCRIPT EXISTS " + sha);
         assertThat(routed.call("EVALSHA " + sha + " 1 k0")).startsWith("-NOSCRIPT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aScriptFromEvalRunsOnEveryNode(int version) throws IOException {
+        reset(version);
+        String script = "return(redis.call('INCRBY',KEYS[1],ARGV[1]))";
+        String call = "EVALSHA " + sha(script) + " 1 k";
+        assertSameReplies("SCRIPT FLUSH", "EVAL " + script + " 1 k0 1", "SCRIPT EXISTS " + sha(script) + " 0");
+        for (int i = 0; i < 10; i++) {
+            assertSameReplies("MULTI", call + i + " 1", call + i + " 2", "EXEC");
+            assertSameReplies(call + (10 + i) + " 1", call + (10 + i) + " 1", call + (10 + i) + " nonsense");
+        }
+        assertSameReplies("EVALSHA " + sha(script).toUpperCase(Locale.ROOT) + " 1 k1 1");
+        assertSameReplies("MULTI", "SCRIPT LOAD return(1)", "EVALSHA " + sha("return(1)") + " 1 k1", "EXEC");
+        assertSameReplies("MULTI", "EVAL return(2) 1 k1", "EVALSHA " + sha("return(2)") + " 1 k1", "EXEC");
+        assertSameReplies("EVAL ( 0", "SCRIPT LOAD )", "SCRIPT EXISTS " + sha("(") + " " + sha(")"));
+        assertSameReplies("SCRIPT FLUSH NOW", "SCRIPT EXISTS " + sha(script), "SCRIPT FLUSH SYNC");
+        assertSameReplies("SCRIPT EXISTS " + sha(script), call + "1 1");
+    }
+
+    private static String sha(String script) {
+        return Sha1.hex(script.getBytes(StandardCharsets.UTF_8));
     }
 
     @ParameterizedTest

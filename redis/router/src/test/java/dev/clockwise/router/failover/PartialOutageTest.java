@@ -50,11 +50,11 @@ class PartialOutageTest {
     }
 
     @Test
-    void scriptCommandsFailIfNoNodeIsReachable() throws Exception {
+    void scriptLoadFailsIfNoNodeIsReachable() throws Exception {
         TestClient client = fleet.startRouter(fleet.startNodes(2)).openClient();
         fleet.kill("a");
         fleet.kill("b");
-        assertThat(client.call("SCRIPT EXISTS " + SHA)).startsWith("-");
+        assertThat(client.call("SCRIPT EXISTS " + SHA)).isEqualTo("*1\r\n:0\r\n");
         assertThat(client.ask("SCRIPT", "LOAD", SCRIPT)).startsWith("-");
     }
 

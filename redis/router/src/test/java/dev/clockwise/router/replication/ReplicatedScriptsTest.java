@@ -166,7 +166,7 @@ class ReplicatedScriptsTest {
                 .join()
                 .toString();
 
-        assertThat(client.call("SCRIPT EXISTS " + sha + " " + "1".repeat(40))).isEqualTo("*2\r\n:1\r\n:0\r\n");
+        assertThat(client.call("SCRIPT EXISTS " + sha)).isEqualTo("*1\r\n:0\r\n");
         assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
         assertThat(callReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
 

@@ -51,6 +51,20 @@ class RejectionsTest {
     }
 
     @Test
+    void everyNoscriptInATransactionWarnsButNoneOutside() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, "");
+        String call = "EVALSHA " + "1".repeat(40) + " 1 k secret";
+        send(router, call + ", MULTI, EVAL return(redis.error_reply('NOSCRIPT')) 1 k, EXEC");
+        assertThat(counts(router)).isEmpty();
+
+        send(router, "MULTI, " + call + ", INCR k, " + call + ", EXEC");
+
+        assertThat(counts(router)).containsExactly("evalsha no-script 2");
+        assertWarns(router, true);
+        assertThat(router.get("/status").body()).contains("1".repeat(40), "SCRIPT LOAD");
+    }
+
+    @Test
     void incompatibleCommandsWarnWithoutRevealingKeysOrValues() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", deny: [KEYS]");
         List<String> keys = router.keysWithDifferentOwners();

@@ -43,6 +43,7 @@ public final class CommandSpec {
     private final int firstChannelIndex;
     private final boolean singleChannel;
     private final boolean script;
+    private final boolean scriptBySha;
     private final boolean smallReply;
     private final boolean mayIncreaseMemory;
 
@@ -50,6 +51,7 @@ public final class CommandSpec {
         this.metadata = metadata;
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
+        this.scriptBySha = script && metadata.name().startsWith("evalsha");
         this.smallReply = SMALL_REPLY_COMMANDS.contains(metadata.name());
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.keyFinder = KeyFinder.of(metadata.name());
@@ -140,6 +142,11 @@ public final class CommandSpec {
         return script;
     }
 
+    /** Returns whether the command is EVALSHA or EVALSHA_RO. */
+    public boolean callsScriptBySha() {
+        return scriptBySha;
+    }
+
     /** Returns whether the reply to a request is known to be small, whatever its keys contain. */
     public boolean hasSmallReply(Request request) {
         if (smallReply && request.argumentCount() > 3 && name().equals("set")) {
@@ -158,7 +165,9 @@ public final class CommandSpec {
     public boolean isAllowedInTransaction() {
         return switch (routingMode()) {
             case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
-            default -> Set.of("ping", "echo", "time", "select", "unwatch").contains(name());
+            default ->
+                Set.of("ping", "echo", "time", "select", "unwatch", "script|load")
+                        .contains(name());
         };
     }
 

@@ -26,8 +26,8 @@ public enum ReplyAggregation {
     CONCAT("all values"),
     /** Concatenates the arrays and removes duplicates. */
     UNION("all distinct values"),
-    /** Returns the element-wise minimum of integer arrays. */
-    SMALLEST("true only if true on all nodes"),
+    /** Returns only the entries that every reply has. */
+    SMALLEST("what all nodes have in common"),
     /** Takes the maximum per name from arrays of alternating names and integers, in the order of the first reply. */
     LARGEST_BY_NAME("the largest for each name"),
 

@@ -39,6 +39,11 @@ class CommandsMarkdownTest {
             * **`FT.*`** is rejected on more than one node, because a search would miss the other nodes' keys. The `FT.SUG*`
               commands use ordinary keys, and are allowed.
             * **`TS.READ`** is rejected with `BLOCK`.
+            * **`JSON.MGET`, `JSON.MSET`, `CMS.MERGE`, `TDIGEST.MERGE`, `TS.CREATERULE` and `TS.DELETERULE`** are multi-key
+              commands, even if the module declares only their first key. `TS.MGET`, `TS.MRANGE`, `TS.MREVRANGE` and
+              `TS.QUERYINDEX` select keys by label, and are rejected.
+            * **Time series compaction rules** do not survive `DUMP` and `RESTORE`, so create them again after their keys
+              have moved. `TS.CREATERULE` is rejected with [replication](replication.md).
 
             ## Errors
 
@@ -56,6 +61,7 @@ class CommandsMarkdownTest {
             | `KEYTOOLARGE` | The key exceeds the [replication size limit](replication.md#large-keys). | No | With a smaller value |
             | `OOM` | The primary or a [replica is full](replication.md#full-servers). | No | After freeing memory |
             | `BUSY` | The node is running a script. | No | When the script has finished |
+            | `NOSCRIPT` | The node lacks the script, and the router [could not supply it](router.md#scripts). | No | With the script's body |
             | `EXECABORT` | A queued command was rejected, or the keys are no longer on one node. | No | Yes |
             | `NOAUTH`, `WRONGPASS` | The client is not authenticated to the router. | No | After authenticating |
             | `NOPERM` | The user may not run [`SLOWLOG`](configuration.md#slow-log), or the command is in `deny`. | No | With permission |

@@ -11,7 +11,6 @@ import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.connection.Call;
-import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.wire.command.CommandSpec;
@@ -19,7 +18,6 @@ import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -44,7 +42,7 @@ public final class ClusterBackend extends AbstractBackend {
     public ClusterBackend(FleetLoop loop, ClusterPlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
         super(loop, planner, scripts, replicaReader);
         this.redirects = new ClusterRedirects(loop, Objects.requireNonNull(table.cluster()));
-        this.newCallTracker = client -> new ClusterCallTracker(client, redirects, scripts);
+        this.newCallTracker = client -> new ClusterCallTracker(client, redirects, this);
     }
 
     @Override
@@ -104,11 +102,7 @@ public final class ClusterBackend extends AbstractBackend {
         TransactionPart part = parts.get(0); // a cluster's transactions are never split
         DedicatedConnection dedicated = part.connection();
         if (dedicated != null) {
-            NodeConnection connection = transport(dedicated);
-            part.commands()
-                    .forEach(queued ->
-                            scripts.preload(connection, queued.spec(), Unpooled.wrappedBuffer(queued.frame())));
-            redirects.sendAskingIfNeeded(exec, connection);
+            redirects.sendAskingIfNeeded(exec, transport(dedicated));
         }
         super.sendTransaction(exec, parts);
     }

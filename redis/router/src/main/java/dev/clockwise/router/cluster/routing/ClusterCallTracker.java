@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.Redirect;
-import dev.clockwise.router.catalog.ScriptRegistry;
+import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.CallAttempt;
@@ -50,20 +50,20 @@ final class ClusterCallTracker implements ClientContext.Attachment {
     private static final int NO_SLOT = -1;
 
     /** Commands for all nodes that client libraries add to pipelines, and that neither read nor write keys. */
-    private static final Set<String> UNORDERED_BROADCASTS = Set.of("script|load", "script|exists", "config|get");
+    private static final Set<String> UNORDERED_BROADCASTS = Set.of("script|load", "config|get");
 
     private final ClientContext client;
     private final ClusterRedirects redirects;
-    private final ScriptRegistry scripts;
+    private final ClusterBackend backend;
     private List<SlotCall> parked = new ArrayList<>(0);
     private long parkedBytes;
     private long lastSequence;
     private int inFlight;
     private boolean resendScheduled;
 
-    ClusterCallTracker(ClientContext client, ClusterRedirects redirects, ScriptRegistry scripts) {
+    ClusterCallTracker(ClientContext client, ClusterRedirects redirects, ClusterBackend backend) {
         this.client = client;
-        this.scripts = scripts;
+        this.backend = backend;
         this.redirects = redirects;
     }
 
@@ -87,15 +87,10 @@ final class ClusterCallTracker implements ClientContext.Attachment {
     private void send(SlotCall attempt) {
         NodeConnection connection = client.session().connection(attempt.node);
         inFlight++;
-        scripts.preload(connection, attempt.command.spec(), attempt.requestFrame());
         if (attempt.asking) {
             connection.send(ClusterRedirects.callWithoutResult("ASKING").asPrefixOf(attempt));
         }
-        client.session()
-                .send(
-                        connection,
-                        attempt.countedAs(attempt.command.spec().kind())
-                                .withEndMarkerIf(attempt.command.spec().isScript()));
+        backend.writeToConnection(attempt.command, connection, attempt);
         if (attempt.asking && attempt.isCompleted()) {
             // Consumes the ASKING flag, which would otherwise apply to another client's command.
             connection.send(ClusterRedirects.callWithoutResult("PING"));
@@ -151,8 +146,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             Redirect redirect = Redirect.parse(reply);
             if (redirect == null && tryParkBehindWrite()) {
                 reply.release();
-            } else if (redirect == null
-                    || (redirect.isWriteRejection() && scripts.mayHavePublished(command.spec(), requestFrame()))) {
+            } else if (redirect == null || (redirect.isWriteRejection() && mayHavePublished())) {
                 markEarlierCallsOvertaken();
                 finish(reply);
             } else {
@@ -189,6 +183,11 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         @Override
         protected boolean isAbandoned() {
             return !asking && super.isAbandoned();
+        }
+
+        private boolean mayHavePublished() {
+            Script script = command.script();
+            return script == null ? command.spec().name().startsWith("eval") : script.mayPublishBeforeWriting();
         }
 
         private boolean tryParkBehindWrite() {

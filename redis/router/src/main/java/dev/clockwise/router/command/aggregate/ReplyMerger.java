@@ -45,10 +45,9 @@ public final class ReplyMerger {
             case MERGE -> mergeInKeyOrder(replies, plan.partOfKey(), client);
             case SUM -> reduceIntegers(replies, client, Long::sum);
             case LARGEST -> reduceIntegers(replies, client, Math::max);
-            case FIRST, NONE, ANY, CHANCE -> firstSuccess(replies);
+            case FIRST, NONE, ANY, CHANCE, SMALLEST -> firstSuccess(replies);
             case CONCAT -> concatenate(replies, client);
             case UNION -> union(spec, replies, client);
-            case SMALLEST -> elementwiseMin(replies, client);
             case LARGEST_BY_NAME -> maxByName(replies, client);
             case AGREED -> ConfigCommands.mergeGetReplies(plan, replies, client);
             case INFO -> mergeInfo(replies, client);
@@ -219,25 +218,6 @@ public final class ReplyMerger {
             }
         }
         return joined;
-    }
-
-    private static ByteBuf elementwiseMin(ByteBuf[] replies, ClientContext client) {
-        List<Long> minimums = new ArrayList<>();
-        for (ByteBuf reply : replies) {
-            List<ByteBuf> numbers = elements(reply);
-            for (int i = 0; i < numbers.size(); i++) {
-                long number = parseInteger(numbers.get(i));
-                if (i == minimums.size()) {
-                    minimums.add(number);
-                } else {
-                    minimums.set(i, Math.min(minimums.get(i), number));
-                }
-            }
-        }
-        return client.encode(out -> {
-            out.array(minimums.size());
-            minimums.forEach(out::integer);
-        });
     }
 
     /**

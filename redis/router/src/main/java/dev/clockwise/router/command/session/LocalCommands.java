@@ -47,6 +47,7 @@ public final class LocalCommands {
             case "echo" -> out.bulkString(request.argument(1));
             case "time" -> time(out);
             case "role" -> out.array(3).bulkString("master").integer(0).array(0);
+            case "script|exists" -> client.scripts().writeExists(request, out);
             case "acl|whoami" -> out.bulkString(client.user());
             case "client|id" -> out.integer(client.session().id());
             case "client|getname" -> {

@@ -1,6 +1,7 @@
 package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.catalog.ScriptCache;
 import dev.clockwise.router.channels.Subscriptions;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.command.transaction.Transaction;
@@ -8,21 +9,24 @@ import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.wire.resp.RespWriter;
 
 /**
- * The Redis state of a client connection: user, name, transaction and subscriptions. Confined to the session's event
+ * The Redis state of a client connection: user, name, transaction, scripts and subscriptions. Confined to the session's event
  * loop.
  */
 public abstract class RedisClient extends ClientContext {
     private final Transaction transaction;
     private final Subscriptions subscriptions;
     private final DatabaseSelection selection;
+    private final ClientScripts scripts;
     private String user = Authenticator.DEFAULT_USER;
     private String name = "";
 
-    protected RedisClient(ClientSession session, boolean splitTransactions, boolean exactSubscribers) {
+    protected RedisClient(
+            ClientSession session, ScriptCache scriptCache, boolean splitTransactions, boolean exactSubscribers) {
         super(session);
         this.transaction = new Transaction(this, splitTransactions);
         this.subscriptions = new Subscriptions(session, exactSubscribers);
         this.selection = new DatabaseSelection(session);
+        this.scripts = new ClientScripts(scriptCache, session.id());
     }
 
     public final Transaction transaction() {
@@ -35,6 +39,10 @@ public abstract class RedisClient extends ClientContext {
 
     public final DatabaseSelection selection() {
         return selection;
+    }
+
+    public final ClientScripts scripts() {
+        return scripts;
     }
 
     /** Returns the user of the last successful login. */
@@ -76,6 +84,7 @@ public abstract class RedisClient extends ClientContext {
     /** Releases the state of a client that has disconnected. */
     protected final void close() {
         transaction.close();
+        scripts.close();
         subscriptions.unsubscribeAll(() -> {});
         name = "";
     }

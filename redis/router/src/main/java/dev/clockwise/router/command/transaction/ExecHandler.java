@@ -46,10 +46,10 @@ final class ExecHandler {
     private @Nullable Consumer<ByteBuf> partConsumer;
 
     /**
-     * Whether the transaction contains a script. A script's error may contain line breaks, which leave extra bytes on
+     * Null unless the transaction contains a script. A script's error may contain line breaks, which leave extra bytes on
      * the connection and make it unsafe to reuse.
      */
-    private boolean hasScript;
+    private @Nullable TransactionScripts scripts;
 
     private boolean readOnly = true;
 
@@ -81,12 +81,14 @@ final class ExecHandler {
         List<QueuedCommand> commands = new ArrayList<>(queued);
         for (int i = 0; i < commands.size(); i++) {
             QueuedCommand queuedCommand = commands.get(i);
-            hasScript |= queuedCommand.spec().isScript();
             readOnly &= queuedCommand.spec().kind() == CommandKind.READ;
             if (queuedCommand.spec().routingMode() == RoutingMode.ELEMENT_SCAN) {
                 scanIndexes.set(i);
                 ByteBuf frame = ElementScans.withServerCursor(node, Unpooled.wrappedBuffer(queuedCommand.frame()));
-                commands.set(i, QueuedCommand.of(frame, queuedCommand.spec(), queuedCommand.keys()));
+                commands.set(i, queuedCommand.withFrame(frame));
+            } else if (queuedCommand.spec().isScript()) {
+                scripts = scripts == null ? new TransactionScripts() : scripts;
+                commands.set(i, scripts.prepare(i, queuedCommand));
             }
         }
         return new TransactionPart(node, connection, commands, this::newCall);
@@ -113,7 +115,8 @@ final class ExecHandler {
     }
 
     private void handleReply(ByteBuf reply) {
-        if (connection != null && hasScript && mayContainError(reply)) {
+        if (connection != null && scripts != null && mayContainError(reply)) {
+            scripts.recordMissing(reply, node, command.pending());
             connection.close();
         } else if (connection != null) {
             connection.releaseAfter(reply);

@@ -77,7 +77,8 @@ final class SplitTransaction {
                 }
                 for (RoutePlan.Part part : plan.parts()) {
                     List<byte[]> keys = keysByNode.getOrDefault(part.node().id(), List.of());
-                    positions.add(add(part.node(), QueuedCommand.of(part.frame(), command.spec(), keys)));
+                    positions.add(
+                            add(part.node(), QueuedCommand.of(part.frame(), command.spec(), keys, command.script())));
                 }
                 steps.add(new Step(command.spec(), plan.join() == ReplyAggregation.NONE ? null : plan, positions));
 

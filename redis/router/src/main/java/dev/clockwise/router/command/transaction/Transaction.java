@@ -279,7 +279,10 @@ public final class Transaction {
         bytes += command.request().frame().readableBytes() + ENTRY_OVERHEAD_BYTES;
         if (client.session().reserveOrEvict(0)) {
             queued.add(QueuedCommand.of(
-                    command.request().frame().retain(), command.spec(), keys.subList(firstKeyIndex, keys.size())));
+                    command.request().frame().retain(),
+                    command.spec(),
+                    keys.subList(firstKeyIndex, keys.size()),
+                    command.script()));
             command.pending().complete(Unpooled.wrappedBuffer(QUEUED));
         }
     }

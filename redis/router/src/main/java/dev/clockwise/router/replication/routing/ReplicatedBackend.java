@@ -6,6 +6,7 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.backend.TransactionPart;
+import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
@@ -22,15 +23,14 @@ import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
-import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backend for standalone servers with replication by the router. After each write, the affected keys are copied to
@@ -188,7 +188,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
                         wrappedScripts,
                         command,
                         node,
-                        wrap(command.spec(), command.request()),
+                        wrap(command.spec(), command.request(), command.script()),
                         replicateScriptKeys(command, node, keys),
                         failure -> tryRetry(command, node, failure)));
     }
@@ -213,9 +213,14 @@ public final class ReplicatedBackend extends StandaloneBackend {
         };
     }
 
-    private ReplicatedScripts.Rewritten wrap(CommandSpec spec, Request request) {
+    private ReplicatedScripts.Rewritten wrap(CommandSpec spec, Request request, @Nullable Script script) {
         return wrappedScripts.rewrite(
-                spec, request, replicator.findFullReplica(membership, planner.keysOf(spec, request)) != null);
+                request, script, replicator.findFullReplica(membership, planner.keysOf(spec, request)) != null);
+    }
+
+    @Override
+    protected Script scriptOnServers(Script script) {
+        return wrappedScripts.wrap(script);
     }
 
     @Override
@@ -223,14 +228,6 @@ public final class ReplicatedBackend extends StandaloneBackend {
         CommandSpec spec = command.spec();
         if (spec.kind() == CommandKind.DELETE) {
             new ReplicatedFlush(command, planner, replicator).start();
-        } else if (spec.name().equals("script|exists")) {
-            Request request = RequestReader.encodeRequest(
-                    ByteBufAllocator.DEFAULT, wrappedScripts.rewriteExists(command.request()));
-            try {
-                sendPlan(command, planner.plan(spec, request), joiner);
-            } finally {
-                request.release();
-            }
         } else {
             if (spec.name().equals("script|load")) {
                 wrappedScripts.load(command, table);
@@ -322,9 +319,9 @@ public final class ReplicatedBackend extends StandaloneBackend {
             return queued;
         }
         Request request = queued.parseRequest();
-        ByteBuf frame = wrap(queued.spec(), request).frame();
+        ByteBuf frame = wrap(queued.spec(), request, queued.script()).frame();
         request.release();
-        return QueuedCommand.of(frame, queued.spec(), queued.keys());
+        return queued.withFrame(frame);
     }
 
     @Override

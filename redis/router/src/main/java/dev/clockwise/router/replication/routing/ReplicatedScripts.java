@@ -2,6 +2,7 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.catalog.ScriptPolicy;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +78,7 @@ public final class ReplicatedScripts {
     }
 
     /**
-     * Looks up the command's unknown script SHAs on the nodes, where another router may have registered them. Throws
+     * Looks up the command's unknown script on the nodes, where another router may have registered it. Throws
      * {@link HeldException} to pause the command until the lookup completes.
      */
     void resolveScripts(Command command, Membership membership) {
@@ -86,19 +88,12 @@ public final class ReplicatedScripts {
             LOG.warn("a client uses FCALL, and only a function's declared keys are replicated: declare"
                     + " every key that the function writes, or use EVAL");
         }
-        if (command.scriptsResolved() || !(name.startsWith("evalsha") || name.equals("script|exists"))) {
+        if (!command.spec().callsScriptBySha() || command.script() != null || command.scriptsResolved()) {
             return;
         }
-        List<CompletableFuture<?>> lookups = new ArrayList<>();
-        boolean singleSha = name.startsWith("evalsha");
-        for (int i = singleSha ? 1 : 2; i < (singleSha ? 2 : command.request().argumentCount()); i++) {
-            String sha = sha(command.request(), i);
-            if (catalog.needsLookup(sha, loop.nanoTime()) && SHA.matcher(sha).matches()) {
-                lookups.add(lookUp(sha, membership));
-            }
-        }
-        if (!lookups.isEmpty()) {
-            CompletableFuture<?> unused = Futures.allOf(lookups)
+        String sha = sha(command.request());
+        if (catalog.needsLookup(sha, loop.nanoTime()) && SHA.matcher(sha).matches()) {
+            CompletableFuture<?> unused = lookUp(sha, membership)
                     .thenRunAsync(
                             () -> {
                                 command.markScriptsResolved();
@@ -135,8 +130,8 @@ public final class ReplicatedScripts {
                 });
     }
 
-    private static String sha(Request request, int argument) {
-        return request.argument(argument).toString(StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
+    private static String sha(Request request) {
+        return request.argument(1).toString(StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
     }
 
     /**
@@ -147,12 +142,27 @@ public final class ReplicatedScripts {
      */
     record Rewritten(ByteBuf frame, String clientSha) {}
 
-    /** Rewrites {@code EVAL} or {@code EVALSHA}. The caller keeps its reference to the request. */
-    Rewritten rewrite(CommandSpec spec, Request request, boolean replicaIsFull) {
+    /** Returns the wrapped form of a script. */
+    Script wrap(Script script) {
+        ScriptCatalog.Wrapped wrapped = catalog.wrap(script.sha(), script.body());
+        return new Script(wrapped.sha(), wrapped.text(), script.version());
+    }
+
+    /**
+     * Rewrites {@code EVAL} or {@code EVALSHA}. The caller keeps its reference to the request.
+     *
+     * @param known the request's script, or null if the router does not have it
+     */
+    Rewritten rewrite(Request request, @Nullable Script known, boolean replicaIsFull) {
         String clientSha;
         byte[] script;
-        if (spec.name().startsWith("evalsha")) {
-            clientSha = sha(request, 1);
+        boolean bySha = request.argumentEquals(0, "evalsha") || request.argumentEquals(0, "evalsha_ro");
+        if (known != null) {
+            Script wrapped = wrap(known);
+            clientSha = known.sha();
+            script = bySha ? wrapped.sha().getBytes(StandardCharsets.US_ASCII) : wrapped.body();
+        } else if (bySha) {
+            clientSha = sha(request);
             String wrappedSha = catalog.resolve(clientSha, loop.nanoTime());
             if (wrappedSha == null) {
                 return new Rewritten(request.frame().retainedDuplicate(), clientSha);
@@ -173,18 +183,6 @@ public final class ReplicatedScripts {
         }
         out.bulkString(ScriptWrapper.lastArgument(replicaIsFull));
         return new Rewritten(frame, clientSha);
-    }
-
-    /** Returns {@code SCRIPT EXISTS} for the SHAs that {@code EVALSHA} would send, so that the two commands agree. */
-    byte[][] rewriteExists(Request request) {
-        byte[][] arguments = new byte[request.argumentCount()][];
-        for (int i = 0; i < arguments.length; i++) {
-            String wrappedSha = i < 2 ? null : catalog.resolve(sha(request, i), loop.nanoTime());
-            arguments[i] = wrappedSha == null
-                    ? ByteBufUtil.getBytes(request.argument(i))
-                    : wrappedSha.getBytes(StandardCharsets.US_ASCII);
-        }
-        return arguments;
     }
 
     /**
