@@ -23,6 +23,8 @@ final class FrameworkFixture implements AutoCloseable {
     /** The number of extra keys that prolong the copy phase, so that the workload overlaps it. */
     static final int FILLER_KEYS = 1000;
 
+    private static final String CLUSTER = "name: cache, listen: 127.0.0.1:0, topology: topology.yaml";
+
     private final Path directory;
     private final List<RedisServer> nodes = new ArrayList<>();
     private final List<ChildProcess> processes = new ArrayList<>();
@@ -46,7 +48,7 @@ final class FrameworkFixture implements AutoCloseable {
                 .orElseThrow();
         List<String> serverOptions = new ArrayList<>(List.of("--maxmemory", "100mb"));
         StringBuilder placement = new StringBuilder("type: slots, tag: \"{}\"");
-        StringBuilder cluster = new StringBuilder("name: cache, listen: 127.0.0.1:0, topology: topology.yaml");
+        StringBuilder cluster = new StringBuilder(CLUSTER);
         String databases = "";
         for (String setting : settings) {
             assertThat(documentedRow).contains("`" + setting + "`");
@@ -72,6 +74,29 @@ final class FrameworkFixture implements AutoCloseable {
                   - { id: node-1, address: "%s" }
                   - { id: node-2, address: "%s" }
                 """.formatted(placement, databases, address(0), address(1)));
+        startRouter(cluster.toString());
+    }
+
+    /** Starts the router on one existing server, and a spare server. Only the filler keys are sharded. */
+    void startUnsharded(String existingAddress) throws Exception {
+        nodes.add(RedisServer.start("--maxmemory", "100mb"));
+        Files.writeString(topologyFile(), """
+                clockwise: 1
+                placement: { type: slots, tag: "{}", shardPrefixes: ["filler:"], unshardedNode: existing }
+                nodes:
+                  - { id: existing, address: "%s" }
+                """.formatted(existingAddress));
+        startRouter(CLUSTER);
+    }
+
+    /** Adds the spare server while the workload runs, and then moves the unsharded keys to it. */
+    void moveUnshardedKeysWhileRunning(Executable workloadRound, String listCommand) throws Throwable {
+        moveWhileRunning(workloadRound, "--add=new", "--address=new=" + address(0));
+        moveWhileRunning(workloadRound, "--unsharded-node=new");
+        assertThat(countResults(0, listCommand)).as(listCommand).isPositive();
+    }
+
+    private void startRouter(String cluster) throws Exception {
         Path configFile = Files.writeString(
                 directory.resolve("server.yaml"), "clockwise: 1\nadmin: off\nclusters:\n  - { " + cluster + " }\n");
         String servingLine = startClockwise("up", "-c", configFile.toString()).awaitLine("serving");

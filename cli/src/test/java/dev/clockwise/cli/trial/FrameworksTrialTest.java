@@ -2,9 +2,13 @@ package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.testing.MonitoredPrimary;
+import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.Peer;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -12,8 +16,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs real client frameworks during a move, with the settings that docs/reference/frameworks.md recommends.
@@ -24,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class FrameworksTrialTest {
     private static final String LARAVEL_QUEUES = "tagPrefixes: [\"laravel_database_queues:\"]";
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
 
     private FrameworkFixture fixture = new FrameworkFixture(Path.of(""));
 
@@ -95,17 +105,56 @@ class FrameworksTrialTest {
         String nodePath = nodePathFor("bullmq", "ioredis");
         fixture.start("BullMQ", "tagPrefixes: [\"bull:\"]");
         fixture.enableReplication();
-        ChildProcess jobs = startScript(
-                "bullmq-crash.js",
-                "env",
-                "NODE_PATH=" + nodePath,
-                Peer.named("node").require().toString());
+        ChildProcess jobs = startScript("bullmq-crash.js", nodeCommand(nodePath));
         jobs.awaitLine("ready$");
 
         fixture.killOwnerOf("bull:mail:id");
 
         jobs.writeLine("check");
         jobs.awaitLine("ok$");
+    }
+
+    /** Calls scripts in the way that Bull does, and needs only ioredis. */
+    @Test
+    void ioredisScriptsFollowTheirKeys() throws Throwable {
+        String nodePath = nodePathFor("ioredis");
+        fixture.start("Bull", "tagPrefixes: [\"bull:\"]");
+        fixture.addNodeWhileRunning(startNodeWorkload("ioredis-scripts.js", nodePath), "KEYS bull:*");
+    }
+
+    @ParameterizedTest
+    @Tag("exhaustive")
+    @CsvSource({"bull, bull:", "bee-queue, bq:"})
+    void queueLosesNoJobInAFailoverOrWhenItsUnshardedKeysMove(String module, String prefix) throws Throwable {
+        String nodePath = nodePathFor(module);
+        MonitoredPrimary group = new MonitoredPrimary(fleet, 60_000);
+        RedisServer oldPrimary = group.primary();
+        // The server has the scripts from before the router, and its replicas do not.
+        try (ChildProcess direct = startScript(module + "-jobs.js", oldPrimary.port(), nodeCommand(nodePath))) {
+            roundOf(direct).execute();
+            Waits.until(() -> oldPrimary.call("LLEN " + prefix + "mail:active").equals(":0\r\n"));
+        }
+        fixture.startUnsharded(Objects.requireNonNull(group.node("existing").address()));
+        Executable round = startNodeWorkload(module + "-jobs.js", nodePath);
+        round.execute();
+
+        group.failOver();
+        do {
+            round.execute();
+        } while (group.primary().equals(oldPrimary));
+        Waits.until(() -> oldPrimary.call("ROLE").contains("connected"));
+        round.execute();
+
+        fixture.moveUnshardedKeysWhileRunning(round, "KEYS " + prefix + "*");
+    }
+
+    @ParameterizedTest
+    @Tag("exhaustive")
+    @CsvSource({"Bull, bull, bull:", "Bee-Queue, bee-queue, bq:"})
+    void queueLosesNoJobWhenANodeIsAdded(String name, String module, String prefix) throws Throwable {
+        String nodePath = nodePathFor(module);
+        fixture.start(name, "tagPrefixes: [\"" + prefix + "\"]");
+        fixture.addNodeWhileRunning(startNodeWorkload(module + "-jobs.js", nodePath), "KEYS " + prefix + "*");
     }
 
     @Test
@@ -161,18 +210,24 @@ class FrameworksTrialTest {
     }
 
     private Executable startNodeWorkload(String script, String nodePath) throws Exception {
-        return startWorkload(
-                script,
-                "env",
-                "NODE_PATH=" + nodePath,
-                Peer.named("node").require().toString());
+        return startWorkload(script, nodeCommand(nodePath));
+    }
+
+    private static String[] nodeCommand(String nodePath) {
+        return new String[] {
+            "env", "NODE_PATH=" + nodePath, Peer.named("node").require().toString()
+        };
     }
 
     private ChildProcess startScript(String script, String... interpreter) throws Exception {
+        return startScript(script, fixture.port(), interpreter);
+    }
+
+    private ChildProcess startScript(String script, int port, String... interpreter) throws Exception {
         Path file =
                 Path.of(Objects.requireNonNull(getClass().getResource(script)).toURI());
         return fixture.startProcess(
-                script, ChildProcess.withArguments(List.of(interpreter), file.toString(), "" + fixture.port()));
+                script, ChildProcess.withArguments(List.of(interpreter), file.toString(), "" + port));
     }
 
     /** Starts a script, and returns an action that makes it run one round. */
