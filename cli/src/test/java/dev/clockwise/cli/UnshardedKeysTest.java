@@ -8,11 +8,13 @@ import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +43,27 @@ class UnshardedKeysTest {
     void startNodes() throws Exception {
         fleet.writeTopology(Revision.of(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), fleet.startNodes(3))
                 .withSharding(Sharding.of(List.of("sess:"), "b"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", transactions: split"})
+    void aScriptLoadedInATransactionRunsOnTheNodesOfShardedKeys(String settings) throws Exception {
+        ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), settings);
+        TestClient client = router.openClient();
+        String sha = Sha1.hex("return(#KEYS)".getBytes(StandardCharsets.UTF_8));
+        List<String> owners = settings.isEmpty() ? List.of("a") : List.of("a", "c");
+
+        client.call("MULTI");
+        client.call("SCRIPT LOAD return(#KEYS)");
+        for (String owner : owners) {
+            String key = sessions()
+                    .filter(session -> router.owner(session).equals(owner))
+                    .findFirst()
+                    .orElseThrow();
+            client.ask("EVALSHA", sha, "2", key, key);
+        }
+
+        assertThat(client.call("EXEC")).endsWith(bulk(sha) + ":2\r\n".repeat(owners.size()));
     }
 
     @ParameterizedTest
