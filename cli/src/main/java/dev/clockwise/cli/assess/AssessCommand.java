@@ -13,12 +13,16 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.LiveMonitor;
 import dev.clockwise.inspect.traffic.PrefixAnalysis;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.ClientEntry;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +36,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Find out which keys of an existing Redis are safe to shard.",
             "Samples the keys of every database, and watches the commands with MONITOR. Writes nothing to the server,"
-                    + " and never prints or saves values."
+                    + " and never prints or saves values.",
+            "On a busy or nearly full server, MONITOR runs in bursts. Do not suspend this command (Ctrl-Z): the server"
+                    + " would buffer all commands for it, and could evict keys or run out of memory."
         },
         footer = {
             "  clockwise assess redis://10.0.0.1:6379 --out fleet",
@@ -122,7 +128,7 @@ public final class AssessCommand extends ReportCommand {
                         e);
             }
         }
-        boolean tooBusy = log == null && !watch(node, duration, traffic);
+        Coverage coverage = log == null ? watch(node, duration, traffic) : null;
         if (log != null) {
             KeySource source = new KeySource(log, false);
             source.readMonitorLog(terminal, traffic);
@@ -132,18 +138,26 @@ public final class AssessCommand extends ReportCommand {
             }
         }
         traffic.finish();
-        return new AssessReport(analysis.rows(traffic.missedKeys()), sample, traffic, tooBusy);
+        return new AssessReport(analysis.rows(traffic.missedKeysReason()), sample, traffic, coverage);
     }
 
-    private boolean watch(Node node, int duration, TrafficAnalyzer traffic) {
-        terminal.printErr("running MONITOR for " + duration + " s; this can halve the throughput of a busy server");
+    private Coverage watch(Node node, int duration, TrafficAnalyzer traffic) {
+        terminal.printErr("running MONITOR for " + duration + " s, which slows a busy server; stop it with Ctrl-C, not"
+                + " Ctrl-Z: a server buffers all commands for a suspended process, and can evict keys or run out of memory");
         try {
-            return LiveMonitor.watch(
-                    node, credentials::applyTo, traffic.requirements()::addClients, traffic::accept, elapsed -> {
-                        showProgress(elapsed.toSeconds() + " of " + duration + " s, "
-                                + Formatting.plural(traffic.commands(), "command"));
-                        return elapsed.toSeconds() < duration;
-                    });
+            return LiveMonitor.watch(node, credentials::applyTo, traffic, new LiveMonitor.Listener() {
+                @Override
+                public void onClients(List<ClientEntry> clients) {
+                    traffic.requirements().addClients(clients);
+                }
+
+                @Override
+                public boolean continues(Duration elapsed) {
+                    showProgress(elapsed.toSeconds() + " of " + duration + " s, "
+                            + Formatting.plural(traffic.commands(), "command"));
+                    return elapsed.toSeconds() < duration;
+                }
+            });
         } catch (MoveException e) {
             throw new CliException(
                     e.getMessage() + "; if MONITOR is not available, pass a saved log with --log FILE", e);

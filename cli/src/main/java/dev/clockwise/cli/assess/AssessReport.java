@@ -3,6 +3,7 @@ package dev.clockwise.cli.assess;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.PrefixAnalysis.Row;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.topology.json.Json;
@@ -10,9 +11,10 @@ import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** The result of {@code clockwise assess}. If the server was {@code tooBusy}, MONITOR ended early. */
-record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic, boolean tooBusy) {
+/** The result of {@code clockwise assess}. The coverage is null for a saved log. */
+record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic, @Nullable Coverage coverage) {
 
     private static final int NODES = 3;
     private static final int MAX_ROWS_PER_VERDICT = 10;
@@ -46,7 +48,10 @@ record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>(traffic.requirements().notes(shardPrefixes()));
-        if (keyCommands() == 0) {
+        if (coverage != null && coverage.isCutShort()) {
+            notes.add(describeGaps(coverage));
+        }
+        if (keyCommands() == 0 && (coverage == null || !coverage.isCutShort())) {
             notes.add(
                     "No command used a key, so all keys stay together: assess again while the applications are busy.");
         } else if (shardPrefixes().isEmpty()) {
@@ -54,9 +59,6 @@ record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic
         }
         if (sample.keys() > 0 && sample.bytes() == 0) {
             notes.add("The server denies MEMORY USAGE, so sizes are unknown.");
-        }
-        if (tooBusy) {
-            notes.add("MONITOR was stopped early, because its output was accumulating on the server.");
         }
         if (traffic.invalidLines() > 0) {
             notes.add("Skipped " + Formatting.plural(traffic.invalidLines(), "line")
@@ -72,6 +74,18 @@ record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic
         }
         notes.add("A sample can miss rare commands, such as those of a nightly job.");
         return notes;
+    }
+
+    private static String describeGaps(Coverage coverage) {
+        if (coverage.bursts() == 0) {
+            return "MONITOR was not run, because " + coverage.cutShortReason()
+                    + ": raise maxmemory, or assess again when there is less traffic.";
+        }
+        return "The sample was cut short, because " + coverage.cutShortReason() + ". MONITOR ran for "
+                + Formatting.count(coverage.monitored().toMillis()) + " of "
+                + Formatting.count(coverage.duration().toMillis()) + " ms, in "
+                + Formatting.plural(coverage.bursts(), "burst")
+                + ": to see more, raise --seconds, or assess from a machine near the server when there is less traffic.";
     }
 
     void print(Terminal terminal) {
@@ -145,6 +159,14 @@ record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic
         double commands = keyCommands();
         json.number("commands", traffic.commands())
                 .number("skippedLines", traffic.invalidLines())
+                .objectOrNull(
+                        "monitor",
+                        coverage,
+                        live -> json.bool("cutShort", live.isCutShort())
+                                .text("reason", live.cutShortReason())
+                                .number("bursts", live.bursts())
+                                .number("monitoredMillis", live.monitored().toMillis())
+                                .number("totalMillis", live.duration().toMillis()))
                 .number("keys", sample.keys())
                 .number("sampledKeys", sample.sampledKeys())
                 .numberOrNull("bytes", sized ? Long.valueOf(sample.bytes()) : null)

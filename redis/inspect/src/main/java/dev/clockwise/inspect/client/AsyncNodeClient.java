@@ -189,6 +189,15 @@ public final class AsyncNodeClient implements NodeClient {
         return connection != null && connection.isClosed();
     }
 
+    /** Closes the connection without waiting for pending replies, which fail. */
+    public void abort() {
+        factory.loop().execute(() -> {
+            if (connection != null) {
+                connection.abort();
+            }
+        });
+    }
+
     /** Closes the connection once all pending replies have arrived. */
     public void close() {
         factory.loop().execute(() -> {

@@ -5,94 +5,302 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.reply.MonitorParser;
+import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/** Runs MONITOR on a server for a limited time. */
+/**
+ * Samples a server's commands with MONITOR, in bursts if a continuous sample would exceed the {@link MonitorBudget}.
+ *
+ * <p>The reply to a PING queues behind the unread output, so the age of the last answered PING bounds the reader's lag.
+ * A burst ends with RESET, which needs no permission and takes effect however congested the replies are. Its reply
+ * proves that the server's buffer is empty, and no other burst starts before it. Confined to its own event loop.
+ */
 public final class LiveMonitor {
 
-    private static final long POLL_NANOS = 100_000_000;
+    /** Follows a sample. All methods run on one other thread, before {@link #watch} returns. */
+    public interface Listener {
+        /** Receives the connections that are open at the start of each burst, unless CLIENT LIST is denied. */
+        void onClients(List<ClientEntry> clients);
 
-    /** The server buffers what the monitor has not yet read, so a larger backlog ends the sample. */
-    private static final long MAX_BACKLOG_BYTES = 64 << 20;
+        /** Receives each command before it is analyzed. */
+        default void onCommand(MonitorLine line) {}
 
+        /** Returns whether to continue. Called about ten times a second. */
+        boolean continues(Duration elapsed);
+    }
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int TICKS_PER_MEASUREMENT = 5;
+    private static final int TICKS_PER_PROGRESS = 10;
+    private static final long MIN_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** How long the unread output may take to arrive after the end of the sample. */
+    private static final long FINAL_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final String NO_MEMORY = "the server has too little free memory for the output of MONITOR";
+    private static final String BACKLOG = "the output of MONITOR was accumulating on the server";
+    private static final String TOO_BUSY =
+            "the output of MONITOR exceeded " + Formatting.bytes(MonitorBudget.MAX_BYTES_PER_SECOND) + " per second";
+
+    private final NodeClientFactory factory;
+    private final Node node;
+    private final TrafficAnalyzer traffic;
+    private final Listener listener;
+
+    /** Reads INFO, which would otherwise wait behind the output. */
+    private final AsyncNodeClient control;
+
+    private final MonitorBudget budget = new MonitorBudget();
     private final MonitorParser parser = TrafficAnalyzer.newParser();
-    private final Consumer<MonitorLine> sink;
-    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private final CompletableFuture<Coverage> finished = new CompletableFuture<>();
+    private CompletableFuture<?> measurement = CompletableFuture.completedFuture(null);
+    private InfoReply initialCalls = new InfoReply(Map.of());
 
-    /** The reply to a PING queues behind the backlog. */
-    private long bytesSincePong;
+    /** The burst that is ready, running or draining; null while the next one connects. */
+    private @Nullable Burst burst;
 
-    private LiveMonitor(Consumer<MonitorLine> sink) {
-        this.sink = sink;
+    private @Nullable Duration duration;
+    private @Nullable String cutShortReason;
+    private long startNanos;
+    private long lastTickNanos;
+    private long ticks;
+    private long monitoredNanos;
+    private int bursts;
+
+    private LiveMonitor(NodeClientFactory factory, Node node, TrafficAnalyzer traffic, Listener listener) {
+        this.factory = factory;
+        this.node = node;
+        this.traffic = traffic;
+        this.listener = listener;
+        this.control = factory.newClient(node);
     }
 
     /**
-     * Passes a server's commands to {@code sink}. All callbacks run on one other thread, before this method returns.
+     * Passes a server's commands, and the gaps between them, to {@code traffic}.
      *
-     * @param clients receives the connections that are open at the start, unless CLIENT LIST is denied
-     * @param continues asked ten times a second, with the elapsed time
-     * @return false if the sample ended early, because the server has too much traffic
-     * @throws MoveException if MONITOR is denied, or the connection fails
+     * @throws MoveException if INFO or MONITOR is denied, or a connection fails
      */
-    public static boolean watch(
-            Node node,
-            UnaryOperator<NodeOptions> options,
-            Consumer<List<ClientEntry>> clients,
-            Consumer<MonitorLine> sink,
-            Predicate<Duration> continues) {
-        LiveMonitor monitor = new LiveMonitor(sink);
+    public static Coverage watch(
+            Node node, UnaryOperator<NodeOptions> options, TrafficAnalyzer traffic, Listener listener) {
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
-            AsyncNodeClient client = factory.newTrackingClient(node, monitor::onPush, () -> {});
-            CompletableFuture<?> unused = factory.runOnEventLoop(() -> {
-                        // One pipeline, so that each connection is either listed or seen from its start.
-                        CompletableFuture<?> unusedList = client.clients().thenAccept(clients);
-                        return client.execute("MONITOR")
-                                .thenRun(() -> monitor.poll(factory, client, factory.nanoTime(), continues));
-                    })
-                    .exceptionally(monitor::fail);
+            LiveMonitor monitor = new LiveMonitor(factory, node, traffic, listener);
+            monitor.failOnError(factory.runOnEventLoop(monitor::start));
             return BlockingNodeClient.await(monitor.finished, Long.MAX_VALUE, () -> "MONITOR did not finish");
         }
     }
 
-    private void poll(
-            NodeClientFactory factory, AsyncNodeClient client, long startNanos, Predicate<Duration> continues) {
-        bytesSincePong = 0;
-        if (finished.isDone() || !continues.test(Duration.ofNanos(factory.nanoTime() - startNanos))) {
-            finished.complete(true);
-            return;
-        }
-        CompletableFuture<?> unused = factory.delay(POLL_NANOS)
-                .thenCompose(elapsed -> client.execute("PING"))
-                .thenRun(() -> poll(factory, client, startNanos, continues))
-                .exceptionally(this::fail);
+    private CompletableFuture<Void> start() {
+        return control.info("commandstats")
+                .thenAccept(calls -> initialCalls = calls)
+                .thenCompose(done -> measure())
+                .thenCompose(done -> connect())
+                .thenCompose(done -> measure())
+                .thenRun(() -> {
+                    startNanos = factory.nanoTime();
+                    lastTickNanos = startNanos;
+                    tick();
+                });
     }
 
-    private Void fail(Throwable error) {
-        finished.completeExceptionally(error);
-        return null;
+    private CompletableFuture<Void> measure() {
+        long nanos = factory.nanoTime();
+        return control.info("memory")
+                .thenAcceptBoth(control.info("stats"), (memory, stats) -> budget.update(memory, stats, nanos));
     }
 
-    private void onPush(Value message) {
-        if (finished.isDone() || !(message instanceof Value.Text text)) {
+    private CompletableFuture<Void> connect() {
+        Burst next = new Burst();
+        return next.client.execute("PING").runAfterBoth(factory.delay(MIN_GAP_NANOS), () -> burst = next);
+    }
+
+    private void tick() {
+        if (finished.isDone()) {
             return;
         }
-        parser.append(text.bytes(), 0, text.bytes().length);
-        MonitorLine line = parser.endLine();
-        if (line != null && !line.word(0).equals("PING")) {
-            sink.accept(line);
+        long now = factory.nanoTime();
+        budget.refill(now - lastTickNanos);
+        lastTickNanos = now;
+        ticks++;
+        Duration elapsed = Duration.ofNanos(now - startNanos);
+        if (duration == null && ticks % TICKS_PER_PROGRESS == 0 && !listener.continues(elapsed)) {
+            duration = elapsed;
         }
-        bytesSincePong += text.bytes().length;
-        if (bytesSincePong > MAX_BACKLOG_BYTES) {
-            finished.complete(false);
+        if (ticks % TICKS_PER_MEASUREMENT == 0 && measurement.isDone()) {
+            measurement = measure();
+            failOnError(measurement);
         }
+        if (burst != null) {
+            burst.advance(now);
+        }
+        failOnError(factory.delay(TICK_NANOS).thenRun(this::tick));
+    }
+
+    private void cutShort(String reason) {
+        cutShortReason = cutShortReason == null ? reason : cutShortReason;
+    }
+
+    /** Ends the sample, or prepares the next burst. After {@code truncated} output, the buffer may not be free yet. */
+    private void afterBurst(boolean truncated) {
+        burst = null;
+        if (cutShortReason == null) {
+            finish();
+            return;
+        }
+        failOnError(control.info("commandstats").thenAccept(calls -> {
+            traffic.endBurst(calls, truncated);
+            if (duration == null && !truncated) {
+                failOnError(connect());
+            } else {
+                traffic.findUnseenCommands(initialCalls, calls);
+                finish();
+            }
+        }));
+    }
+
+    private void finish() {
+        Duration total = duration == null ? Duration.ofNanos(factory.nanoTime() - startNanos) : duration;
+        finished.complete(new Coverage(total, Duration.ofNanos(monitoredNanos), bursts, cutShortReason));
+    }
+
+    private void failOnError(CompletableFuture<?> step) {
+        CompletableFuture<?> unused = step.exceptionally(error -> {
+            finished.completeExceptionally(error);
+            return null;
+        });
+    }
+
+    private enum State {
+        READY,
+        RUNNING,
+        DRAINING,
+        CLOSED
+    }
+
+    /** One run of MONITOR. It has its own connection, because RESET logs the client out. */
+    private final class Burst {
+        private final AsyncNodeClient client = factory.newTrackingClient(node, this::onPush, () -> {});
+        private State state = State.READY;
+        private long startedNanos;
+        private long runNanos;
+        private long bytes;
+
+        /** All output from before this time has been read. */
+        private long readUntilNanos;
+
+        void advance(long now) {
+            switch (state) {
+                case READY -> startIfAllowed(now);
+                case RUNNING -> continueIfAllowed(now);
+                case DRAINING -> {
+                    if (duration != null && now - startNanos - duration.toNanos() > FINAL_DRAIN_NANOS) {
+                        close(true);
+                    }
+                }
+                case CLOSED -> {}
+            }
+        }
+
+        private void startIfAllowed(long now) {
+            if (duration != null) {
+                close(false);
+            } else if (!budget.hasMemoryFor(TICK_NANOS)) {
+                cutShort(NO_MEMORY);
+            } else if (budget.hasCreditForBurst()) {
+                state = State.RUNNING;
+                bursts++;
+                startedNanos = now;
+                readUntilNanos = now;
+                // One pipeline, so that each connection is either listed or seen from its start.
+                CompletableFuture<?> unused = client.clients().thenAccept(clients -> {
+                    clients.forEach(entry -> spend(entry.line().length()));
+                    listener.onClients(clients);
+                });
+                failOnError(client.execute("MONITOR"));
+            }
+        }
+
+        private void continueIfAllowed(long now) {
+            long lagAtNextTick = now + TICK_NANOS - readUntilNanos;
+            if (duration != null) {
+                stop();
+            } else if (budget.allowsLag(lagAtNextTick)) {
+                failOnError(client.execute("PING").handle((pong, error) -> onPong(now, error)));
+            } else {
+                cutShort(budget.hasMemoryFor(lagAtNextTick) ? BACKLOG : NO_MEMORY);
+                stop();
+            }
+        }
+
+        private @Nullable Void onPong(long sentNanos, @Nullable Throwable error) {
+            if (error != null && state == State.RUNNING) {
+                finished.completeExceptionally(error);
+            }
+            readUntilNanos = sentNanos;
+            return null;
+        }
+
+        private void stop() {
+            state = State.DRAINING;
+            runNanos = factory.nanoTime() - startedNanos;
+            monitoredNanos += runNanos;
+            // RESET also ends the formatting. If a server has renamed it, QUIT at least ends the buffering.
+            CompletableFuture<?> unused = client.send(RespConversions.command("RESET"));
+            failOnError(client.execute("QUIT").handle((ok, error) -> {
+                budget.recordBurst(bytes, Math.max(TICK_NANOS, runNanos));
+                close(error != null);
+                return null;
+            }));
+        }
+
+        private void close(boolean truncated) {
+            if (state != State.CLOSED) {
+                state = State.CLOSED;
+                client.abort();
+                if (truncated) {
+                    cutShort(BACKLOG);
+                }
+                afterBurst(truncated);
+            }
+        }
+
+        private void onPush(Value message) {
+            if (state == State.CLOSED || finished.isDone() || !(message instanceof Value.Text text)) {
+                return;
+            }
+            bytes += text.bytes().length;
+            spend(text.bytes().length);
+            parser.append(text.bytes(), 0, text.bytes().length);
+            MonitorLine line = parser.endLine();
+            if (line != null && !isProbe(line)) {
+                listener.onCommand(line);
+                traffic.accept(line);
+            }
+        }
+
+        private void spend(long outputBytes) {
+            if (!budget.spend(outputBytes) && state == State.RUNNING) {
+                cutShort(TOO_BUSY);
+                stop();
+            }
+        }
+    }
+
+    /** Returns whether this class could have sent a command. Its addresses are unknown if CLIENT is denied. */
+    private static boolean isProbe(MonitorLine line) {
+        String name = line.word(0);
+        return name.equals("PING") || (name.equals("INFO") && line.word(1).matches("memory|stats"));
     }
 }

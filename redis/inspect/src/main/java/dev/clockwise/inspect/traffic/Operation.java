@@ -40,7 +40,7 @@ public record Operation(Kind kind, String command, String client, int database, 
         TRANSACTION,
         /** A transaction with its watched keys. */
         WATCHED,
-        /** Some of the keys of an operation that is too large to keep in memory. */
+        /** Some of the keys of an operation that is too large to keep in memory, or was not seen whole. */
         PARTIAL;
 
         public boolean isBatch() {

@@ -151,12 +151,10 @@ public final class PrefixAnalysis {
         link.second.own.keepTogether("used with other keys", example);
     }
 
-    /** Returns the verdicts, largest first. If the analysis has {@code missedKeys}, no prefix is safe. */
-    public List<Row> rows(boolean missedKeys) {
+    /** Returns the verdicts, largest first. If the analysis has missed keys for some reason, no prefix is safe. */
+    public List<Row> rows(Optional<String> missedKeysReason) {
         searches.forEach((node, search) -> keepAllTogether(node, search.start, "searched on one node", search.example));
-        if (missedKeys) {
-            keepAllTogether(root, "", "not fully analyzed", "a command is unknown or has over 100,000 arguments");
-        }
+        missedKeysReason.ifPresent(reason -> keepAllTogether(root, "", "not fully analyzed", reason));
         links.keySet().stream()
                 .filter(Link::batch)
                 .forEach(link -> batchPrefixes.add(root.commonAncestor(link.first, link.second)));

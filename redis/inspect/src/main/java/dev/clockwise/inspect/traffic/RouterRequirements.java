@@ -42,6 +42,7 @@ public final class RouterRequirements {
     /** Set members that look like key names: one for each first segment. */
     private final Map<String, String> indexedKeys = new HashMap<>();
 
+    private boolean clientsListed;
     private boolean exactSubscribers;
     private boolean unixSocket;
     private long largestValue;
@@ -94,8 +95,12 @@ public final class RouterRequirements {
         }
     }
 
-    /** Adds the connections that are open at the start of the sample. */
+    /** Adds the connections that are open at the start of the sample. Later lists are ignored. */
     public void addClients(List<ClientEntry> clients) {
+        if (clientsListed) {
+            return;
+        }
+        clientsListed = true;
         clients.stream()
                 .filter(ClientEntry::isWaitingForKeys)
                 .map(ClientEntry::address)

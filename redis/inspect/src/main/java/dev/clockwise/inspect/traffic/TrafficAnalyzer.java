@@ -2,18 +2,22 @@ package dev.clockwise.inspect.traffic;
 
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.traffic.Operation.Kind;
+import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.reply.MonitorParser;
 import dev.clockwise.wire.resp.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -43,6 +47,8 @@ public final class TrafficAnalyzer {
     private long commands;
     private long invalidLines;
     private boolean missedKeys;
+    private final Set<String> seenCommands = new HashSet<>();
+    private List<String> unseenCommands = List.of();
 
     TrafficAnalyzer(CommandTable table, Consumer<Operation> sink) {
         this.table = table;
@@ -111,6 +117,7 @@ public final class TrafficAnalyzer {
             } else if (line.words().size() < Math.abs(spec.arity())) {
                 invalidLines++;
             } else {
+                seenCommands.add(spec.name());
                 List<String> keys = findKeys(spec, request, line);
                 requirements.add(spec, request, line, inScript ? null : positions.error());
                 analyze(spec, request, line, keys, inScript);
@@ -215,6 +222,41 @@ public final class TrafficAnalyzer {
         }
     }
 
+    /**
+     * Ends a burst of a sample that has gaps. A server logs a script, and the body of a transaction, without
+     * interruption, so only {@code truncated} output can end inside one.
+     *
+     * @param calls the server's {@code INFO commandstats} after the burst
+     */
+    void endBurst(InfoReply calls, boolean truncated) {
+        if (truncated) {
+            scriptKind = Kind.PARTIAL;
+            emitScript();
+        }
+        endScript();
+        transactions.endBurst(calls.has("cmdstat_watch"), truncated && calls.has("cmdstat_multi"));
+    }
+
+    /** Finds the commands that can combine keys and ran only in the gaps, from two replies to INFO commandstats. */
+    void findUnseenCommands(InfoReply before, InfoReply after) {
+        unseenCommands = after.fields().keySet().stream()
+                .filter(field -> after.number(field) != before.number(field))
+                .map(field -> field.replaceFirst("^cmdstat_", ""))
+                .filter(name -> !seenCommands.contains(name) && canCombineKeys(name))
+                .map(Operation::displayName)
+                .sorted()
+                .toList();
+    }
+
+    private boolean canCombineKeys(String command) {
+        CommandSpec spec = table.find(command);
+        return command.equals("exec")
+                || (spec != null
+                        && spec.kind() != CommandKind.KEYLESS
+                        && spec.singleKeyIndex() == 0
+                        && spec.routingMode() != RoutingMode.SPLIT);
+    }
+
     /** Reports the script or transaction in which the lines end. */
     public void finish() {
         endScript();
@@ -233,8 +275,13 @@ public final class TrafficAnalyzer {
         return invalidLines;
     }
 
-    /** Returns whether a command was unknown or too long, so that some of its keys may not have been reported. */
-    public boolean missedKeys() {
-        return missedKeys;
+    /** Returns why keys that belong together may not have been reported, if there is a known reason. */
+    public Optional<String> missedKeysReason() {
+        if (missedKeys) {
+            return Optional.of("a command is unknown or has over 100,000 arguments");
+        }
+        return unseenCommands.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Formatting.list(unseenCommands, 3) + " ran only while MONITOR was stopped");
     }
 }

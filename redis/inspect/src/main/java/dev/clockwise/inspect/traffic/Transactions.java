@@ -5,8 +5,10 @@ import dev.clockwise.wire.reply.MonitorLine;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +30,15 @@ final class Transactions {
     private final BitSet open = new BitSet();
 
     private final BitSet forgotten = new BitSet();
+
+    /** The clients that have ended a transaction in this burst, so that no earlier WATCH or MULTI is in effect. */
+    private final Set<String> knownClients = new HashSet<>();
+
+    /** Each client's first transaction in this burst, which may depend on a WATCH from before the burst. */
+    private final List<Operation> firstTransactions = new ArrayList<>();
+
+    private int firstTransactionKeys;
+    private boolean afterGap;
 
     private final List<String> body = new ArrayList<>();
     private Kind kind = Kind.SET_BATCH;
@@ -79,20 +90,26 @@ final class Transactions {
         watchedKeys.computeIfAbsent(client, unused -> new ArrayList<>()).addAll(keys);
         watchedCount += keys.size();
         if (watchedCount > MAX_KEYS) {
-            watchedKeys.forEach((watcher, watched) -> {
-                forgotten.set(watcher.hashCode() & CLIENT_HASH_MASK);
-                emit(Kind.PARTIAL, "watch", watched);
-            });
-            watchedKeys.clear();
-            watchedCount = 0;
+            watchedKeys.keySet().forEach(watcher -> forgotten.set(watcher.hashCode() & CLIENT_HASH_MASK));
+            emitWatchedKeys();
         }
+    }
+
+    private void emitWatchedKeys() {
+        watchedKeys.values().forEach(watched -> emit(Kind.PARTIAL, "watch", watched));
+        watchedKeys.clear();
+        watchedCount = 0;
     }
 
     /** Handles UNWATCH, which has no effect inside a transaction. */
     void unwatch() {
-        if (!open.get(clientHash())) {
+        if (!mayBeInTransaction()) {
             end(false);
         }
+    }
+
+    private boolean mayBeInTransaction() {
+        return open.get(clientHash()) || (afterGap && !knownClients.contains(client));
     }
 
     void end(boolean executed) {
@@ -106,7 +123,44 @@ final class Transactions {
             kind = kind == Kind.PARTIAL ? kind : Kind.WATCHED;
         }
         emit(forgotten.get(clientHash()) ? Kind.PARTIAL : kind, watched == null ? "multi" : "watch", body);
+        if (!knownClients.contains(client)) {
+            recordFirstTransaction();
+        }
         open.clear(clientHash());
+        clearBody();
+    }
+
+    private void recordFirstTransaction() {
+        if (knownClients.size() < MAX_KEYS) {
+            knownClients.add(client);
+        }
+        if (firstTransactionKeys < MAX_KEYS && !body.isEmpty()) {
+            firstTransactions.add(new Operation(Kind.PARTIAL, "multi", client, database, List.copyOf(body)));
+            firstTransactionKeys += body.size();
+        } else if (afterGap) {
+            emit(Kind.PARTIAL, "multi", body);
+        }
+    }
+
+    /**
+     * Reports the transactions that may extend beyond a burst as {@link Kind#PARTIAL}.
+     *
+     * @param mayHaveMissedWatch whether any client of the server uses WATCH
+     * @param mayHaveMissedExec whether the lines may end between the commands of a transaction
+     */
+    void endBurst(boolean mayHaveMissedWatch, boolean mayHaveMissedExec) {
+        afterGap = true;
+        if (mayHaveMissedWatch) {
+            firstTransactions.forEach(sink);
+        }
+        if (mayHaveMissedExec && mayBeInTransaction()) {
+            emit(Kind.PARTIAL, "multi", body);
+        }
+        emitWatchedKeys();
+        firstTransactions.clear();
+        firstTransactionKeys = 0;
+        knownClients.clear();
+        open.clear(0, CLIENT_HASH_MASK + 1);
         clearBody();
     }
 

@@ -10,6 +10,7 @@ import dev.clockwise.inspect.PresenceAnnouncer;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.LiveMonitor;
 import dev.clockwise.inspect.traffic.Operation;
 import dev.clockwise.inspect.traffic.Operation.Kind;
@@ -21,6 +22,8 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
+import dev.clockwise.wire.reply.MonitorLine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -106,36 +109,48 @@ public final class TrafficCheck {
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options);
                 BlockingNodeClient server = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
             TrafficAnalyzer traffic = TrafficAnalyzer.of(server, this::check);
-            boolean complete = LiveMonitor.watch(
-                    node,
-                    options,
-                    clients -> {
-                        clients.forEach(client ->
-                                identify(client.address(), client.name().toString()));
-                        clients.stream()
-                                .filter(ClientEntry::isWaitingForKeys)
-                                .forEach(client -> blocked.put(client.address(), client.id()));
-                    },
-                    line -> {
-                        if (line.command().equals("client") && line.word(1).equals("SETNAME")) {
-                            identify(line.client(), line.word(2));
-                        } else if (line.word(1).equals(NodeClientFactory.FENCE_KEY)) {
-                            processes.putIfAbsent(line.client(), ""); // Redis 6.2 hides CLIENT, but not the fence check
-                        }
-                        blocked.remove(line.client());
-                        traffic.accept(line);
-                    },
-                    elapsed -> {
-                        resendBlockedCommands(server);
-                        return elapsed.toSeconds() < (uncheckedReason == null ? SAMPLE_SECONDS : IDLE_SECONDS);
-                    });
+            Coverage coverage = LiveMonitor.watch(node, options, traffic, new SampleListener(server));
             traffic.finish();
-            if (!complete || traffic.missedKeys() || !blocked.isEmpty()) {
+            if (coverage.isCutShort()) {
+                uncheckedReason = "was only partly sampled (" + coverage.cutShortReason() + ")";
+            } else if (traffic.missedKeysReason().isPresent() || !blocked.isEmpty()) {
                 uncheckedReason =
                         blocked.isEmpty() ? "was only partly sampled" : "has blocked clients whose keys are unknown";
             }
         } catch (MoveException e) {
             uncheckedReason = "could not be monitored (" + e.getMessage() + ")";
+        }
+    }
+
+    private final class SampleListener implements LiveMonitor.Listener {
+        private final BlockingNodeClient server;
+
+        SampleListener(BlockingNodeClient server) {
+            this.server = server;
+        }
+
+        @Override
+        public void onClients(List<ClientEntry> clients) {
+            clients.forEach(client -> identify(client.address(), client.name().toString()));
+            clients.stream()
+                    .filter(ClientEntry::isWaitingForKeys)
+                    .forEach(client -> blocked.put(client.address(), client.id()));
+        }
+
+        @Override
+        public void onCommand(MonitorLine line) {
+            if (line.command().equals("client") && line.word(1).equals("SETNAME")) {
+                identify(line.client(), line.word(2));
+            } else if (line.word(1).equals(NodeClientFactory.FENCE_KEY)) {
+                processes.putIfAbsent(line.client(), ""); // Redis 6.2 hides CLIENT, but not the fence check
+            }
+            blocked.remove(line.client());
+        }
+
+        @Override
+        public boolean continues(Duration elapsed) {
+            resendBlockedCommands(server);
+            return elapsed.toSeconds() < (uncheckedReason == null ? SAMPLE_SECONDS : IDLE_SECONDS);
         }
     }
 
@@ -173,7 +188,9 @@ public final class TrafficCheck {
         if ((singleNode || operation.worksUnder(before)) && !operation.worksUnder(after)) {
             separated.computeIfAbsent(
                     new Origin(process, operation.kind(), operation.command()),
-                    unused -> operation.example(after) + describePrefix(operation));
+                    unused -> operation.example(after)
+                            + describePrefix(operation)
+                            + (operation.kind() == Kind.PARTIAL ? " (not fully analyzed)" : ""));
         }
     }
 

@@ -1,0 +1,130 @@
+package dev.clockwise.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.wire.reply.InfoReply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+
+/** Tests that sampling with MONITOR does not harm a full or busy server. */
+@Tag("long")
+class MonitorLoadTest {
+
+    /** MONITOR prints each of these bytes as four. */
+    private static final byte[] BINARY_VALUE = new byte[100_000];
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    @Test
+    void assessOverASlowLinkEvictsNothingWithoutClientCommands() throws Exception {
+        RedisServer server = startCache();
+        server.call("ACL SETUSER default -client");
+        JsonNode report = whileWriting(server, "assess --json --seconds 2 " + slowAddress(server))
+                .json();
+        assertThat(info(server).number("evicted_keys")).isZero();
+        assertThat(report.at("/monitor/cutShort").asBoolean()).isTrue();
+        assertThat(report.get("commands").asLong()).isPositive();
+        assertThat(report.get("notes").toString()).contains("The sample was cut short");
+    }
+
+    @Test
+    void preflightOverASlowLinkEvictsNothing() throws Exception {
+        RedisServer server = startCache();
+        Files.writeString(
+                fleet.topologyFile(), "clockwise: 1\nnodes: [{ id: a, address: '" + slowAddress(server) + "' }]\n");
+        CommandRun run = whileWriting(
+                server,
+                "move -t " + fleet.topologyFile() + " --add b --address b="
+                        + address(fleet.startServer().port()));
+        assertThat(info(server).number("evicted_keys")).isZero();
+        assertThat(run.text()).contains("was only partly sampled");
+    }
+
+    @Test
+    void heavyTrafficIsSampledInBurstsAtALimitedRate() throws Exception {
+        RedisServer server = fleet.startServer();
+        JsonNode report = whileWriting(server, "assess --json --seconds 4 " + address(server.port()))
+                .json();
+        // Uninterrupted, the output would be 80 MB.
+        assertThat(info(server).number("total_net_output_bytes")).isLessThan(40_000_000);
+        assertThat(report.at("/monitor/bursts").asInt()).isGreaterThan(1);
+        assertThat(AssessLogTest.prefixes(report)).isEqualTo("page:");
+    }
+
+    @Test
+    void fullServerIsMonitoredOnlyIfItAlreadyEvicts() throws Exception {
+        RedisServer server = fleet.startServer();
+        fill(server, 400);
+        server.call("CONFIG SET maxmemory 36mb");
+        String assess = "assess --seconds 1 " + address(server.port());
+        assertThat(CommandRun.expecting(1, assess).text())
+                .contains("MONITOR was not run", "too little free memory")
+                .doesNotContain("while the applications are busy");
+        assertThat(info(server).has("cmdstat_monitor")).isFalse();
+
+        server.call("CONFIG SET maxmemory-policy allkeys-lru");
+        fill(server, 10);
+        assertThat(CommandRun.expecting(1, assess).text()).doesNotContain("MONITOR was not run");
+        assertThat(info(server).has("cmdstat_monitor")).isTrue();
+    }
+
+    private RedisServer startCache() throws Exception {
+        RedisServer server = fleet.startServer("--maxmemory", "16mb", "--maxmemory-policy", "allkeys-lru");
+        fill(server, 30);
+        return server;
+    }
+
+    private static void fill(RedisServer server, int keys) throws IOException {
+        try (TestClient client = server.connect()) {
+            for (int i = 0; i < keys; i++) {
+                set(client, "session:" + i);
+            }
+        }
+    }
+
+    private String slowAddress(RedisServer server) throws IOException {
+        FaultProxy link = fleet.add(FaultProxy.start(server.port()));
+        link.setFault(NetworkFault.slow(Duration.ZERO, 2_500_000));
+        return address(link.port());
+    }
+
+    private static String address(int port) {
+        return "redis://127.0.0.1:" + port;
+    }
+
+    private static InfoReply info(RedisServer server) {
+        return InfoReply.parse(server.call("INFO all"));
+    }
+
+    /** Runs a command while a client overwrites a few keys, up to 50 times a second. */
+    private static CommandRun whileWriting(RedisServer server, String command) throws Exception {
+        try (TestClient client = server.connect()) {
+            CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(
+                    () -> CommandRun.of(command.split(" ", -1)), task -> new Thread(task).start());
+            for (int i = 0; !run.isDone(); i++) {
+                set(client, "page:" + i % 5);
+                Thread.sleep(20);
+            }
+            return run.join();
+        }
+    }
+
+    private static void set(TestClient client, String key) throws IOException {
+        assertThat(client.call("SET".getBytes(UTF_8), key.getBytes(UTF_8), BINARY_VALUE))
+                .asString(UTF_8)
+                .startsWith("+OK");
+    }
+}
