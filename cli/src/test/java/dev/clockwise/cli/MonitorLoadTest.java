@@ -3,16 +3,23 @@ package dev.clockwise.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.inspect.traffic.Coverage;
+import dev.clockwise.inspect.traffic.LiveMonitor;
+import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
+import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,7 +39,7 @@ class MonitorLoadTest {
     void assessOverASlowLinkEvictsNothingWithoutClientCommands() throws Exception {
         RedisServer server = startCache();
         server.call("ACL SETUSER default -client");
-        JsonNode report = whileWriting(server, "assess --json --seconds 2 " + slowAddress(server))
+        JsonNode report = whileWriting(server, "assess --json --seconds 3 " + slowAddress(server))
                 .json();
         assertThat(info(server).number("evicted_keys")).isZero();
         assertThat(report.at("/monitor/cutShort").asBoolean()).isTrue();
@@ -56,12 +63,29 @@ class MonitorLoadTest {
     @Test
     void heavyTrafficIsSampledInBurstsAtALimitedRate() throws Exception {
         RedisServer server = fleet.startServer();
-        JsonNode report = whileWriting(server, "assess --json --seconds 4 " + address(server.port()))
-                .json();
-        // Uninterrupted, the output would be 80 MB.
-        assertThat(info(server).number("total_net_output_bytes")).isLessThan(40_000_000);
-        assertThat(report.at("/monitor/bursts").asInt()).isGreaterThan(1);
-        assertThat(AssessLogTest.prefixes(report)).isEqualTo("page:");
+        TrafficAnalyzer traffic = TrafficAnalyzer.of(null, operation -> {});
+        LiveMonitor.Listener threeBursts = new LiveMonitor.Listener() {
+            private int bursts;
+
+            @Override
+            public void onClients(List<ClientEntry> clients) {
+                bursts++;
+            }
+
+            @Override
+            public boolean continues(Duration elapsed) {
+                return bursts < 3 && elapsed.compareTo(Waits.TIMEOUT) < 0;
+            }
+        };
+        Coverage coverage = whileWriting(
+                server,
+                () -> LiveMonitor.watch(
+                        TestFleet.node("a", server.port()), TestFleet::withLongTimeouts, traffic, threeBursts));
+        assertThat(coverage.bursts()).isGreaterThanOrEqualTo(3);
+        assertThat(traffic.commands()).isPositive();
+        // The budget is 4 MiB at the start and in each second. The last burst can overshoot it by its backlog.
+        assertThat(info(server).number("total_net_output_bytes"))
+                .isLessThan((coverage.duration().toSeconds() + 2) * (4 << 20) + (16 << 20));
     }
 
     @Test
@@ -82,7 +106,7 @@ class MonitorLoadTest {
     }
 
     private RedisServer startCache() throws Exception {
-        RedisServer server = fleet.startServer("--maxmemory", "16mb", "--maxmemory-policy", "allkeys-lru");
+        RedisServer server = fleet.startServer("--maxmemory", "10mb", "--maxmemory-policy", "allkeys-lru");
         fill(server, 30);
         return server;
     }
@@ -97,7 +121,7 @@ class MonitorLoadTest {
 
     private String slowAddress(RedisServer server) throws IOException {
         FaultProxy link = fleet.add(FaultProxy.start(server.port()));
-        link.setFault(NetworkFault.slow(Duration.ZERO, 2_500_000));
+        link.setFault(NetworkFault.slow(Duration.ZERO, 500_000));
         return address(link.port());
     }
 
@@ -109,14 +133,17 @@ class MonitorLoadTest {
         return InfoReply.parse(server.call("INFO all"));
     }
 
-    /** Runs a command while a client overwrites a few keys, up to 50 times a second. */
     private static CommandRun whileWriting(RedisServer server, String command) throws Exception {
+        return whileWriting(server, () -> CommandRun.of(command.split(" ", -1)));
+    }
+
+    /** Runs an action while a client overwrites a few keys, up to 100 times a second. */
+    private static <T> T whileWriting(RedisServer server, Supplier<T> action) throws Exception {
         try (TestClient client = server.connect()) {
-            CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(
-                    () -> CommandRun.of(command.split(" ", -1)), task -> new Thread(task).start());
+            CompletableFuture<T> run = CompletableFuture.supplyAsync(action, task -> new Thread(task).start());
             for (int i = 0; !run.isDone(); i++) {
                 set(client, "page:" + i % 5);
-                Thread.sleep(20);
+                Thread.sleep(10);
             }
             return run.join();
         }

@@ -142,8 +142,9 @@ public final class AssessCommand extends ReportCommand {
     }
 
     private Coverage watch(Node node, int duration, TrafficAnalyzer traffic) {
-        terminal.printErr("running MONITOR for " + duration + " s, which slows a busy server; stop it with Ctrl-C, not"
-                + " Ctrl-Z: a server buffers all commands for a suspended process, and can evict keys or run out of memory");
+        terminal.printErr(
+                "running MONITOR for " + duration + " s, which slows a busy server; stop it with Ctrl-C, not"
+                        + " Ctrl-Z: a server buffers all commands for a suspended process, and can evict keys or run out of memory");
         try {
             return LiveMonitor.watch(node, credentials::applyTo, traffic, new LiveMonitor.Listener() {
                 @Override

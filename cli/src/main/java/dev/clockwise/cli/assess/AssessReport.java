@@ -14,7 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The result of {@code clockwise assess}. The coverage is null for a saved log. */
-record AssessReport(List<Row> rows, ServerSample sample, TrafficAnalyzer traffic, @Nullable Coverage coverage) {
+record AssessReport(
+        List<Row> rows,
+        ServerSample sample,
+        TrafficAnalyzer traffic,
+        @Nullable Coverage coverage) {
 
     private static final int NODES = 3;
     private static final int MAX_ROWS_PER_VERDICT = 10;

@@ -45,8 +45,8 @@ final class MonitorBudget {
                 && !memory.text("maxmemory_policy").equals("noeviction");
         spareMemoryBytes =
                 max == 0 ? Long.MAX_VALUE : Math.max(evicts ? max / 100 : 0, (max - memory.number("used_memory")) / 4);
-        predictedBytesPerSecond = outputBytes(
-                stats.number("instantaneous_input_kbps") << 10, stats.number("instantaneous_ops_per_sec"));
+        predictedBytesPerSecond =
+                outputBytes(stats.number("instantaneous_input_kbps") << 10, stats.number("instantaneous_ops_per_sec"));
         if (lastStats != null) {
             double recent = outputBytes(
                     stats.number("total_net_input_bytes") - lastStats.number("total_net_input_bytes"),
@@ -88,8 +88,8 @@ final class MonitorBudget {
 
     /** Adds the credit for elapsed time. */
     void refill(long nanos) {
-        creditBytes = Math.min(
-                MAX_BYTES_PER_SECOND, creditBytes + (double) nanos * MAX_BYTES_PER_SECOND / NANOS_PER_SECOND);
+        creditBytes =
+                Math.min(MAX_BYTES_PER_SECOND, creditBytes + (double) nanos * MAX_BYTES_PER_SECOND / NANOS_PER_SECOND);
     }
 
     /** Deducts received output, and returns whether any credit remains. */
