@@ -78,6 +78,7 @@ public final class Copier implements AutoCloseable {
     private volatile List<BigKey> dirtyBigKeys = List.of();
     private volatile List<BigKey> deferredBigKeys = List.of();
     private volatile long deferredHashes;
+    private volatile List<BigKey> changedWhilePaused = List.of();
     private volatile Duration finalCopyEstimate = Duration.ZERO;
 
     /**
@@ -251,6 +252,11 @@ public final class Copier implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Returns the last keys for which even a retry by {@link #copyBig} was outdated. May be called during a step. */
+    public List<BigKey> changedWhilePaused() {
+        return changedWhilePaused;
+    }
+
     /** Copies only the given big keys. Retries briefly, because routers need time to pause their writes. */
     public CompletableFuture<Void> copyBig(List<BigKey> paused) {
         return runStep(() -> sources.runByDatabase(source -> {
@@ -271,6 +277,14 @@ public final class Copier implements AutoCloseable {
         return source.bigKeys()
                 .copyChanged(keys)
                 .thenCompose(unused -> source.syncDirtyKeys())
+                .thenRun(() -> {
+                    List<BigKey> changed = source.bigKeys().pending().stream()
+                            .filter(big -> keys.contains(new Key(big.key())))
+                            .toList();
+                    if (remainingAttempts < MAX_PAUSED_ATTEMPTS && !changed.isEmpty()) {
+                        changedWhilePaused = changed;
+                    }
+                })
                 .thenCompose(complete -> remainingAttempts == 1 || keys.stream().noneMatch(source.bigKeys()::isPending)
                         ? done()
                         : clientFactory

@@ -52,6 +52,7 @@ final class BigKeyPauses {
         this.barrier = barrier;
         this.startVersion = startVersion;
         this.beforePause = beforePause;
+        publisher.pauseLimit().setDiagnosis(this::requireEffectivePauses);
     }
 
     /**
@@ -62,11 +63,11 @@ final class BigKeyPauses {
         for (int pauses = 0; !copier.dirtyBigKeys().isEmpty(); pauses++) {
             List<BigKey> keys = slowest(withRoundTrip(copier.dirtyBigKeys(), roundTrip));
             if (pauses == MAX_PAUSES) {
-                throw new MoveException(
-                        "the big key " + keys.get(0).label() + " still changes after " + MAX_PAUSES + " pauses: "
-                                + (releases > 0
-                                        ? "the other keys took too long to catch up; move when clients write less"
-                                        : "look for a client that writes it without a router"));
+                requireEffectivePauses();
+                throw releases == 0
+                        ? ineffectivePause(keys)
+                        : new MoveException("the big key " + keys.get(0).label() + " still changes after " + MAX_PAUSES
+                                + " pauses: the other keys took too long to catch up; move when clients write less");
             }
             boolean firstPause = publisher.pauseLimit().announce(keys);
             pause(keys);
@@ -75,6 +76,20 @@ final class BigKeyPauses {
             reportFullCopies(keys); // a reason can also arise during the pause
             catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
         }
+    }
+
+    /** Called when the move is about to fail. If pauses did not stop the writes, more time would not help. */
+    void requireEffectivePauses() {
+        List<BigKey> changed = copier.changedWhilePaused();
+        if (!changed.isEmpty()) {
+            throw ineffectivePause(changed);
+        }
+    }
+
+    private static MoveException ineffectivePause(List<BigKey> keys) {
+        return new MoveException("the big key " + BigKey.names(keys) + " changed while its writes were paused, so a"
+                + " script writes it without declaring it, or else a client bypasses the routers: declare it in KEYS"
+                + " (sharded keys of one script need a common hash tag), or stop those clients during the move");
     }
 
     /** Copies paused keys. Progress may extend the limit, because the estimate does not know the network's bandwidth. */

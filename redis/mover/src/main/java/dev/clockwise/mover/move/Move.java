@@ -145,6 +145,7 @@ final class Move implements Cutover.Copy {
         warmUpHold();
 
         if (!new Cutover(job, servers, barrier, startRevision.version()).run(this)) {
+            pauses.requireEffectivePauses();
             throw new MoveException("none of " + Cutover.MAX_HOLDS
                     + " holds was short enough: try again with fewer writes, or raise --patience");
         }

@@ -30,6 +30,7 @@ final class PauseLimit {
     private long startNanos;
     private Duration extension = Duration.ZERO;
     private Runnable release = () -> {};
+    private Runnable diagnosis = () -> {};
 
     PauseLimit(MoveOptions options, MoveWaiter waiter) {
         this.options = options;
@@ -72,6 +73,11 @@ final class PauseLimit {
         return announced.size() > before;
     }
 
+    /** Sets a check that runs at the limit, and throws if it knows a more specific cause. */
+    void setDiagnosis(Runnable diagnosis) {
+        this.diagnosis = diagnosis;
+    }
+
     /** Raises the default limit for work that the announced keys' estimates do not cover. */
     void extendDefault(Duration work) {
         if (start != null) {
@@ -111,6 +117,7 @@ final class PauseLimit {
         limit().ifPresent(limit -> waiter.setTimeout(startNanos, limit, () -> {
             String keys = announced.isEmpty() ? "the moving keys" : "the big key " + BigKey.names(announced.values());
             release.run();
+            diagnosis.run();
             throw new MoveException("writes to " + keys + " were released at the limit of "
                     + Formatting.count(limit.toMillis()) + " ms: raise --max-pause, or move when clients write less");
         }));

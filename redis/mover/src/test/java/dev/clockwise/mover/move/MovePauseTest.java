@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.Sharding;
+import dev.clockwise.Topology;
 import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.testkit.FaultProxy;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the pauses of big keys and the pause limit. */
 class MovePauseTest extends MoveFixture {
@@ -81,6 +84,27 @@ class MovePauseTest extends MoveFixture {
         assertThat(outcome.attempts()).isOne();
         assertThat(call(a, "DEL " + bigKey)).isEqualTo(":1\r\n");
         assertServes(twoNodes);
+    }
+
+    /** With a long limit, the mover gives up after its last pause instead. */
+    @ParameterizedTest
+    @ValueSource(longs = {3, 600})
+    void scriptThatWritesAnUndeclaredBigKeyIsNamedAndDeclaringTheKeyHelps(long limitSeconds) {
+        maxPause = Optional.of(Duration.ofSeconds(limitSeconds));
+        publish(twoNodes.withSharding(Sharding.of(List.of("k"), a.id())), "shard");
+        Topology next = twoNodes.withSharding(Sharding.of(List.of("k"), b.id()));
+        fleet.server(a.id()).eval("for i = 1, 10000 do redis.call('RPUSH', KEYS[1], i) end", "jobs");
+        String script = "EVAL redis.call('RPOPLPUSH','jobs','jobs')return(redis.call('INCR',KEYS[1]))";
+
+        underWrites(
+                List.of(script + " 1 count"),
+                () -> assertThat(move(next).problem())
+                        .contains("jobs changed while its writes were paused", "declare it in KEYS")
+                        .doesNotContain("--max-pause"));
+
+        maxPause = Optional.empty();
+        underWrites(List.of(script + " 2 recount jobs"), () -> assertOutcome(Status.MOVED, move(next)));
+        assertThat(call(b, "LLEN jobs")).isEqualTo(":10000\r\n");
     }
 
     /** The copy takes 6 s, whereas the estimate would allow less than 4 s. */
