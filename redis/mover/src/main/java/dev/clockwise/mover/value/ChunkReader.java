@@ -142,6 +142,11 @@ public abstract class ChunkReader {
         return cause;
     }
 
+    /** Returns whether the key is a hash in which no field has been found. */
+    boolean isEmptyHash() {
+        return false;
+    }
+
     /** Returns the earliest hash field expiry, or {@link Long#MAX_VALUE}. */
     public long firstExpiry() {
         return Long.MAX_VALUE;

@@ -16,6 +16,7 @@ abstract class MemberReader extends ChunkReader {
     private final long clockOffsetMillis;
     private final boolean changesTracked;
     private boolean fieldsCanExpire = true;
+    private boolean foundField;
     private long firstExpiry = Long.MAX_VALUE;
 
     /** Creates a reader. If {@code changesTracked} is set, a field may disappear while it is read. */
@@ -41,6 +42,7 @@ abstract class MemberReader extends ChunkReader {
     }
 
     private CompletableFuture<List<byte[][]>> fields(List<Value> flat) {
+        foundField |= !flat.isEmpty();
         List<Value> names = new ArrayList<>();
         for (int i = 0; i < flat.size(); i += 2) {
             names.add(flat.get(i));
@@ -75,6 +77,11 @@ abstract class MemberReader extends ChunkReader {
                             !(reply instanceof Value.Error error && error.text().startsWith("ERR unknown command"));
                     return fieldsCanExpire ? listOf(checkReply("HPEXPIRETIME", reply)) : List.of();
                 });
+    }
+
+    @Override
+    final boolean isEmptyHash() {
+        return type().equals("hash") && !foundField;
     }
 
     @Override

@@ -27,9 +27,11 @@ public record ValueDigest(String type, boolean expires, long digest) {
 
     private static final int BATCH_MICROS = BatchSizer.initialBatchMicros(Throttle.DEFAULT);
 
+    private static final ValueDigest ABSENT = new ValueDigest("none", false, 0);
+
     /** Returns whether the key does not exist. */
     public boolean isAbsent() {
-        return type.equals("none");
+        return type.equals(ABSENT.type);
     }
 
     /**
@@ -69,7 +71,8 @@ public record ValueDigest(String type, boolean expires, long digest) {
     }
 
     /**
-     * Digests keys by their elements, independent of encoding. Module values are not read. Must be called in the event
+     * Digests keys by their elements, independent of encoding. Module values are not read. A hash whose fields have all
+     * expired is absent, although TYPE and EXISTS report it until the server reclaims it. Must be called in the event
      * loop.
      */
     public static CompletableFuture<List<ValueDigest>> readByElements(AsyncNodeClient client, List<byte[]> keys) {
@@ -90,6 +93,7 @@ public record ValueDigest(String type, boolean expires, long digest) {
         }
         ChunkReader reader = ChunkReader.ofElements(server, bigKey, 0);
         return repeatWhile(reader::hasMore, () -> reader.next(BATCH_MICROS))
-                .thenApply(ignored -> new ValueDigest(bigKey.type(), expires, reader.digest()));
+                .thenApply(ignored ->
+                        reader.isEmptyHash() ? ABSENT : new ValueDigest(bigKey.type(), expires, reader.digest()));
     }
 }

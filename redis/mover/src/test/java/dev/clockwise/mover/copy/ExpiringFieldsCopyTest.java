@@ -76,6 +76,18 @@ class ExpiringFieldsCopyTest extends TwoServers {
         assertThat(copier.compare().join().sampled()).isOne();
     }
 
+    @Test
+    void expiredHashThatOnlyTheTargetHasNotReclaimedPassesVerification() throws IOException {
+        run(atTarget, "DEBUG SET-ACTIVE-EXPIRE 0");
+        run(atSource, "HSETEX small PX 500 FIELDS 1 f v");
+        copier.copy().join();
+        run(atSource, "DEBUG SET-ACTIVE-EXPIRE 1");
+        await().until(() -> number(atSource, "EXISTS small") == 0);
+        copier.compare().join();
+        assertThat(copier.finish().join()).isTrue();
+        assertThat(number(atTarget, "HEXISTS small f")).isZero();
+    }
+
     /** Copies a big hash and then changes it, which makes the copier start MONITOR. */
     private void startMonitoring() throws IOException {
         repeatOnSource(FIELDS, "HSETEX h EX 9000 FIELDS 1 f# #");
