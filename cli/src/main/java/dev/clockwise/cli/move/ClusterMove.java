@@ -174,7 +174,7 @@ final class ClusterMove {
                 }
             }
             output.printResult(result, reversible);
-            return result.status() == expectedStatus
+            return result.status() == expectedStatus && result.missedMembers().isEmpty()
                     ? ExitCodes.OK
                     : result.status() == ClusterMover.Status.FAILED ? ExitCodes.ERROR : ExitCodes.PROBLEM_FOUND;
         }

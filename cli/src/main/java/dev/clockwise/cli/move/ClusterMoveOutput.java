@@ -11,6 +11,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.mover.cluster.ClusterMover;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
+import dev.clockwise.mover.cluster.MissedMember;
 import dev.clockwise.mover.cluster.SlotGoal;
 import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.SlotTransfer;
@@ -150,6 +151,18 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     /** Prints the result. {@code reversible} is true if the move was recorded for {@code --reverse}. */
     void printResult(ClusterMover.Result result, boolean reversible) {
         printJson(result.status().name().toLowerCase(Locale.ROOT), result);
+        printSummary(result, reversible);
+        result.missedMembers().forEach(this::warnAbout);
+    }
+
+    private void warnAbout(MissedMember member) {
+        terminal.warn("warning: " + member.server() + " (node " + member.id()
+                + ") did not respond, and has missed the removal of a node: when it returns, send it these commands"
+                + " (see docs/reference/redis-cluster.md#members-that-miss-a-removal)");
+        member.commands().forEach(command -> terminal.printErr("  " + command));
+    }
+
+    private void printSummary(ClusterMover.Result result, boolean reversible) {
         String moved = "Moved " + Formatting.plural(result.slots(), "slot") + " and "
                 + Formatting.plural(result.keys(), "key") + " in " + MoveText.formatDuration(result.duration()) + ".";
         if (result.problem() != null) {
@@ -169,7 +182,9 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
             } else {
                 terminal.println(
                         Styled.bold(reversible || result.slots() > 0 ? moved : "Nothing to move."),
-                        " All nodes agree on the slot owners.");
+                        result.missedMembers().isEmpty()
+                                ? " All nodes agree on the slot owners."
+                                : " The nodes that responded agree on the slot owners.");
             }
             if (reversible) {
                 terminal.println("To undo: " + MoveCommandLine.of(location, credentials, SlotGoal.REVERSE));
@@ -207,7 +222,13 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
         out.text("problem", result.problem())
                 .number("slots", result.slots())
                 .number("keys", result.keys())
-                .number("tookMillis", result.duration().toMillis());
+                .number("tookMillis", result.duration().toMillis())
+                .objects(
+                        "missedMembers",
+                        result.missedMembers(),
+                        member -> out.text("server", member.server())
+                                .text("id", member.id())
+                                .array("commands", member.commands(), out::text));
     }
 
     private void printText(Runnable printing) {

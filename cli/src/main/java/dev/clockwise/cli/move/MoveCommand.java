@@ -78,7 +78,8 @@ import picocli.CommandLine.Spec;
             "  clockwise move -t topology.yaml --reverse",
             "",
             "Exit codes: 0 if the move completed, even with a warning about leftover keys; 1 if it was"
-                    + " not confirmed, was stopped by another process, or a target may have lost keys; 2 if it was"
+                    + " not confirmed, was stopped by another process, a target may have lost keys, or a cluster member"
+                    + " missed a removal; 2 if it was"
                     + " rejected or failed; 130 after Ctrl-C. See docs/guides/resharding.md, and docs/reference/redis-cluster.md for"
                     + " Redis Cluster."
         })

@@ -205,6 +205,7 @@ final class Episode {
         require(retry(
                 RECOVERY_TIMEOUT, () -> Optional.of("the mover does not end").filter(any -> testbed.mover.isAlive())));
         testbed.timeline.add("the mover has ended with exit code " + testbed.mover.exitCode());
+        require(retry(RECOVERY_TIMEOUT, operator::repairMissedMembers));
         if (testbed.mover.exitCode() != 0) {
             require(retry(RECOVERY_TIMEOUT, () -> {
                 Testbed.CommandResult cancel = testbed.runVerb("move", "--cancel");

@@ -7,12 +7,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * An operator who does whatever {@code status} and {@code recover} suggest, and confirms every prompt. The data that
- * this destroys is not excused, so {@link Canaries} reports it as lost.
+ * An operator who does whatever {@code status}, {@code recover} and {@code move} suggest, and confirms every prompt. The
+ * data that this destroys is not excused, so {@link Canaries} reports it as lost.
  */
 final class Operator {
     private static final Pattern COMMAND = Pattern.compile("(?m)^next: (clockwise .*)$");
@@ -25,6 +26,9 @@ final class Operator {
     private static final Pattern RESTART_EMPTY = Pattern.compile("restart .* without its data");
     private static final Pattern OUTDATED_NODE = Pattern.compile("(\\w+) +data from before version (\\d+)");
 
+    private static final Pattern MISSED_MEMBER =
+            Pattern.compile("\\(node (\\w+)\\) did not respond.*\n((?: +CLUSTER .*\n)+)");
+
     /** Failures that no network fault explains. */
     private static final Pattern INVALID_COMMAND =
             Pattern.compile("(?i)unknown option|--help|PKIX|certificate|HOST:PORT");
@@ -33,10 +37,14 @@ final class Operator {
     private final TopologySource source;
     private final List<String> violations;
 
+    /** The length of the mover's output from earlier episodes. */
+    private final int oldMoverOutput;
+
     Operator(Testbed testbed) {
         this.testbed = testbed;
         this.source = testbed.source();
         this.violations = testbed.violations;
+        this.oldMoverOutput = testbed.mover.log().length();
     }
 
     void followAdvice() throws Exception {
@@ -65,6 +73,44 @@ final class Operator {
                 followRecoveryAdvice(testbed.runShell(command).output());
             }
             run(command);
+        }
+    }
+
+    /** Sends the mover's commands to the cluster members that missed a removal. Returns the problem of an attempt. */
+    Optional<String> repairMissedMembers() {
+        try {
+            for (MatchResult advice : MISSED_MEMBER
+                    .matcher(testbed.mover.log().substring(oldMoverOutput))
+                    .results()
+                    .toList()) {
+                for (String command : advice.group(2).lines().map(String::strip).toList()) {
+                    sendToMember(advice.group(1), command);
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("a member that missed a removal cannot be repaired: " + e.getMessage());
+        }
+    }
+
+    /** As the manual says, a replica follows a failover, and all members forget a node that has spread again. */
+    private void sendToMember(String memberId, String printed) throws IOException {
+        String namedId = printed.substring(printed.lastIndexOf(' ') + 1);
+        boolean forgets = printed.startsWith("CLUSTER FORGET");
+        for (Machine server : testbed.backend.servers) {
+            String nodes = testbed.callServer(server, "CLUSTER NODES");
+            if (forgets
+                    ? nodes.contains(namedId + " ")
+                    : testbed.callServer(server, "CLUSTER MYID").contains(memberId)) {
+                Matcher demoted =
+                        Pattern.compile(namedId + " \\S+ \\S*slave\\S* (\\w+)").matcher(nodes);
+                String command = !forgets && demoted.find() ? printed.replace(namedId, demoted.group(1)) : printed;
+                String reply = testbed.callServer(server, command);
+                if (!reply.startsWith("+") && !(forgets && reply.contains("Unknown node"))) {
+                    throw new IOException(server + " answers " + command + " with " + reply.strip());
+                }
+                testbed.timeline.add("the operator sends " + command + " to " + server + ", as advised");
+            }
         }
     }
 

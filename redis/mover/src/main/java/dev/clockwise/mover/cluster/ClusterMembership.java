@@ -3,12 +3,16 @@ package dev.clockwise.mover.cluster;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.router.cluster.ClusterMember;
 import dev.clockwise.router.cluster.ClusterView;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Adds servers to a cluster and removes them. Each method performs the next step for a given snapshot, and is called
@@ -19,6 +23,11 @@ final class ClusterMembership {
 
     /** The joining servers to which this process has sent CLUSTER MEET. */
     private final Set<String> meetSentTo = new HashSet<>();
+
+    private final Map<Removal, MissedMember> missedByRemoval = new LinkedHashMap<>();
+
+    /** The removal of a server from one member's view. */
+    private record Removal(String server, String memberId) {}
 
     ClusterMembership(ClusterClient cluster) {
         this.cluster = cluster;
@@ -105,23 +114,65 @@ final class ClusterMembership {
                 .toList();
         for (ClusterView view : others) {
             if (ids.contains(view.self().primaryId())) {
-                String leastReplicated = Collections.min(
-                        snapshot.owners(),
-                        Comparator.comparing(owner -> snapshot.replicasOf(owner).size()));
-                cluster.execute(
-                        view.self().server(),
-                        "CLUSTER REPLICATE "
-                                + snapshot.member(leastReplicated).orElseThrow().id());
+                cluster.execute(view.self().server(), replicateCommand(snapshot));
                 return;
             }
         }
+        recordMissedMembers(server, ids, snapshot);
         for (ClusterView view : others) {
             ids.stream()
                     .filter(id -> view.findMember(id).isPresent())
                     .forEach(id -> cluster.execute(view.self().server(), "CLUSTER FORGET " + id));
+            missedByRemoval.remove(new Removal(server, view.self().id()));
         }
         if (snapshot.viewOf(server).filter(snapshot::listsOtherMembers).isPresent()) {
             cluster.execute(server, "CLUSTER RESET HARD");
         }
+        missedByRemoval.keySet().removeIf(removal -> ids.contains(removal.memberId()));
+    }
+
+    /** Returns the command that attaches a replica to the owner with the fewest replicas. */
+    private static String replicateCommand(ClusterSnapshot snapshot) {
+        String leastReplicated = Collections.min(
+                snapshot.owners(),
+                Comparator.comparing(owner -> snapshot.replicasOf(owner).size()));
+        return "CLUSTER REPLICATE "
+                + snapshot.member(leastReplicated).orElseThrow().id();
+    }
+
+    /** Must precede CLUSTER FORGET, after which nobody knows the removed ids, or who replicated them. */
+    private void recordMissedMembers(String server, Set<String> ids, ClusterSnapshot snapshot) {
+        for (ClusterMember member : snapshot.unresponsiveMembers()) {
+            if (ids.isEmpty() || ids.contains(member.id()) || member.flags().contains("handshake")) {
+                continue;
+            }
+            boolean orphaned = snapshot.views().stream()
+                    .flatMap(view -> view.findMember(member.id()).stream())
+                    .anyMatch(listed -> ids.contains(listed.primaryId())
+                            || (listed.flags().contains("slave") && !listed.isReplica()));
+            List<String> commands = new ArrayList<>();
+            if (orphaned) { // a replica refuses to forget its primary
+                commands.add(replicateCommand(snapshot));
+            }
+            ids.stream().sorted().forEach(id -> commands.add("CLUSTER FORGET " + id));
+            missedByRemoval.putIfAbsent(
+                    new Removal(server, member.id()), new MissedMember(member.server(), member.id(), commands));
+        }
+    }
+
+    /** Returns the members that have missed a removal, each with the commands of all removals. */
+    List<MissedMember> missedMembers() {
+        Map<String, MissedMember> byId = new LinkedHashMap<>();
+        for (MissedMember missed : missedByRemoval.values()) {
+            byId.merge(
+                    missed.id(),
+                    missed,
+                    (first, second) -> new MissedMember(
+                            second.server(),
+                            second.id(),
+                            Stream.concat(first.commands().stream(), second.commands().stream())
+                                    .toList()));
+        }
+        return List.copyOf(byId.values());
     }
 }

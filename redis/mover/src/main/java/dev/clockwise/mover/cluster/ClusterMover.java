@@ -43,13 +43,15 @@ public final class ClusterMover {
      *
      * @param keys the number of keys, counted just before they moved
      * @param problem why the move failed, or null
+     * @param missedMembers the members that must still be told of a removal
      */
     public record Result(
             Status status,
             int slots,
             long keys,
             Duration duration,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            List<MissedMember> missedMembers) {}
 
     /**
      * Backoff between rounds without progress. The maximum is low because, after a failover, the moved keys of a partly
@@ -205,7 +207,8 @@ public final class ClusterMover {
                 throttle.slots(),
                 throttle.keys(),
                 Duration.ofNanos(cluster.clock().nanoTime() - startNanos),
-                error);
+                error,
+                membership.missedMembers());
     }
 
     private Optional<Status> runRound() {

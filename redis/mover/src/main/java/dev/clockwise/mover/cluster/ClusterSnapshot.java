@@ -33,6 +33,7 @@ public final class ClusterSnapshot {
     private final Map<String, String> errors;
     private final List<ClusterView> views;
     private final @Nullable ClusterMember[] owners = new ClusterMember[ClusterView.SLOTS];
+    private final List<ClusterMember> unresponsive = new ArrayList<>();
     private final Set<String> problems = new LinkedHashSet<>();
 
     /** Creates a snapshot. Each queried server appears in either {@code viewsByServer} or {@code errors}. */
@@ -41,7 +42,6 @@ public final class ClusterSnapshot {
         this.viewsByServer = viewsByServer;
         this.errors = errors;
         List<ClusterView> found = new ArrayList<>();
-        List<ClusterMember> unresponsive = new ArrayList<>();
         for (ClusterMember member : members) {
             ClusterView view = viewsByServer.get(member.server());
             if (view != null && view.self().id().equals(member.id())) {
@@ -160,6 +160,11 @@ public final class ClusterSnapshot {
     /** Returns the views of the reachable members. */
     List<ClusterView> views() {
         return views;
+    }
+
+    /** Returns the members that have no view, as another member lists them. */
+    List<ClusterMember> unresponsiveMembers() {
+        return List.copyOf(unresponsive);
     }
 
     /** Returns the reachable primaries, each according to its own view. */
