@@ -46,6 +46,9 @@ public final class LiveMonitor {
     private static final int TICKS_PER_PROGRESS = 10;
     private static final long MIN_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A slow reply to RESET means that the server or the link was saturated, so the gap lasts this many times as long. */
+    private static final int GAP_PER_DRAIN = 4;
+
     /** How long the unread output may take to arrive after the end of the sample. */
     private static final long FINAL_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -105,7 +108,7 @@ public final class LiveMonitor {
         return control.info("commandstats")
                 .thenAccept(calls -> initialCalls = calls)
                 .thenCompose(done -> measure())
-                .thenCompose(done -> connect())
+                .thenCompose(done -> connect(MIN_GAP_NANOS))
                 .thenCompose(done -> measure())
                 .thenRun(() -> {
                     startNanos = factory.nanoTime();
@@ -120,9 +123,9 @@ public final class LiveMonitor {
                 .thenAcceptBoth(control.info("stats"), (memory, stats) -> budget.update(memory, stats, nanos));
     }
 
-    private CompletableFuture<Void> connect() {
+    private CompletableFuture<Void> connect(long delayNanos) {
         Burst next = new Burst();
-        return next.client.execute("PING").runAfterBoth(factory.delay(MIN_GAP_NANOS), () -> burst = next);
+        return next.client.execute("PING").runAfterBoth(factory.delay(delayNanos), () -> burst = next);
     }
 
     private void tick() {
@@ -152,7 +155,7 @@ public final class LiveMonitor {
     }
 
     /** Ends the sample, or prepares the next burst. After {@code truncated} output, the buffer may not be free yet. */
-    private void afterBurst(boolean truncated) {
+    private void afterBurst(boolean truncated, long drainNanos) {
         burst = null;
         if (cutShortReason == null) {
             finish();
@@ -161,7 +164,7 @@ public final class LiveMonitor {
         failOnError(control.info("commandstats").thenAccept(calls -> {
             traffic.endBurst(calls, truncated);
             if (duration == null && !truncated) {
-                failOnError(connect());
+                failOnError(connect(Math.max(MIN_GAP_NANOS, GAP_PER_DRAIN * drainNanos)));
             } else {
                 traffic.findUnseenCommands(initialCalls, calls);
                 finish();
@@ -266,12 +269,13 @@ public final class LiveMonitor {
 
         private void close(boolean truncated) {
             if (state != State.CLOSED) {
+                long drainNanos = state == State.DRAINING ? factory.nanoTime() - startedNanos - runNanos : 0;
                 state = State.CLOSED;
                 client.abort();
                 if (truncated) {
                     cutShort(BACKLOG);
                 }
-                afterBurst(truncated);
+                afterBurst(truncated, drainNanos);
             }
         }
 
