@@ -108,7 +108,7 @@ public final class LiveMonitor {
         return control.info("commandstats")
                 .thenAccept(calls -> initialCalls = calls)
                 .thenCompose(done -> measure())
-                .thenCompose(done -> connect(MIN_GAP_NANOS))
+                .thenCompose(done -> CompletableFuture.allOf(connect(0), factory.delay(MIN_GAP_NANOS)))
                 .thenCompose(done -> measure())
                 .thenRun(() -> {
                     startNanos = factory.nanoTime();
@@ -123,9 +123,9 @@ public final class LiveMonitor {
                 .thenAcceptBoth(control.info("stats"), (memory, stats) -> budget.update(memory, stats, nanos));
     }
 
-    private CompletableFuture<Void> connect(long delayNanos) {
-        Burst next = new Burst();
-        return next.client.execute("PING").runAfterBoth(factory.delay(delayNanos), () -> burst = next);
+    private CompletableFuture<Void> connect(long gapNanos) {
+        Burst next = new Burst(factory.nanoTime() + gapNanos);
+        return next.client.execute("PING").thenRun(() -> burst = next);
     }
 
     private void tick() {
@@ -194,6 +194,7 @@ public final class LiveMonitor {
     /** One run of MONITOR. It has its own connection, because RESET logs the client out. */
     private final class Burst {
         private final AsyncNodeClient client = factory.newTrackingClient(node, this::onPush, () -> {});
+        private final long earliestStartNanos;
         private State state = State.READY;
         private long startedNanos;
         private long runNanos;
@@ -201,6 +202,10 @@ public final class LiveMonitor {
 
         /** All output from before this time has been read. */
         private long readUntilNanos;
+
+        Burst(long earliestStartNanos) {
+            this.earliestStartNanos = earliestStartNanos;
+        }
 
         void advance(long now) {
             switch (state) {
@@ -220,7 +225,7 @@ public final class LiveMonitor {
                 close(false);
             } else if (!budget.hasMemoryFor(TICK_NANOS)) {
                 cutShort(NO_MEMORY);
-            } else if (budget.hasCreditForBurst()) {
+            } else if (now - earliestStartNanos >= 0 && budget.hasCreditForBurst()) {
                 state = State.RUNNING;
                 bursts++;
                 startedNanos = now;
