@@ -51,9 +51,26 @@ class LossAdviceTest {
                 .count();
     }
 
-    private static String counts(int database, long originals, long ownerKeys, long missing) {
-        return "database %d: the old owners have %d originals; node \"c\" has %d keys, and lacks %d of the originals"
-                .formatted(database, originals, ownerKeys, missing);
+    private static String kept(int database, long originals) {
+        return "database %d: the old owners have %d originals; node \"c\" has %d keys, and lacks 0 of the originals"
+                .formatted(database, originals, originals);
+    }
+
+    private static String lost(int database, long originals, long recreated) {
+        return ("database %d: the old owners have %d originals; node \"c\" has lost this database, and now has %d key%s:"
+                        + " %d of the originals are missing, and %d written again, possibly without the old content")
+                .formatted(database, originals, recreated, recreated == 1 ? "" : "s", originals - recreated, recreated);
+    }
+
+    private void recreateKeysOfC(long count) {
+        Placement placement = Placement.of(operator.revision().topology());
+        FleetOperator.keys()
+                .filter(key -> placement.owner(key).id().equals("c"))
+                .limit(count)
+                .forEach(key -> fleet.server("c")
+                        .eval(
+                                "for db = 0, 1 do redis.call('SELECT', db) redis.call('SETNX', KEYS[1], 'new') end",
+                                key));
     }
 
     /** Runs the command that ends the advice's line with the given text. */
@@ -68,6 +85,7 @@ class LossAdviceTest {
     void flushOfOneDatabaseOffersForceButNoRollback() throws Exception {
         long moved = addWithoutCleanup(fleet.startNode("c"));
         fleet.server("c").eval("redis.call('SELECT', 1) redis.call('FLUSHDB')");
+        recreateKeysOfC(1);
 
         CommandRun reverse = operator.run(1, "move --reverse --yes");
         assertThat(reverse.text() + reverse.err())
@@ -75,13 +93,13 @@ class LossAdviceTest {
                 .doesNotContain(ROLLBACK);
         String advice = operator.run(1, "move --cancel").err();
         assertThat(advice)
-                .contains("was flushed after the cutover", counts(0, moved, moved, 0), counts(1, moved, 0, moved))
-                .contains("including " + moved + " keys of which there is no other copy")
+                .contains("was flushed after the cutover", kept(0, moved), lost(1, moved, 1))
+                .contains("including " + moved + " keys whose content may have no other copy")
                 .doesNotContain(ROLLBACK);
 
         assertThat(follow(advice, FORCE, "").text()).contains("Deleted " + 2 * moved + " leftover keys");
         operator.assertCopies(1);
-        assertThat(fleet.callNode("c", "INFO keyspace")).as("no marker is left").doesNotContain("db1");
+        assertThat(fleet.callNode("c", "INFO keyspace")).as("only the recreated key").contains("db1:keys=1,");
     }
 
     @Test
@@ -95,12 +113,42 @@ class LossAdviceTest {
         fleet.restart("c");
         String advice = operator.run(1, "move --cancel").err();
         assertThat(advice)
-                .contains("was restarted", counts(0, moved, 0, moved), counts(1, moved, 0, moved))
-                .contains("It hides all later writes")
+                .contains("was restarted", lost(0, moved, 0), lost(1, moved, 0))
+                .contains("serves the " + 2 * moved + " remaining originals", "It hides all later writes")
                 .doesNotContain(FORCE, "flush");
 
         follow(advice, ROLLBACK, " --yes");
         operator.assertCopies(1);
+    }
+
+    @Test
+    void ownerThatHasMostKeysAgainOffersNoRollback() throws Exception {
+        long moved = addWithoutCleanup(fleet.startNode("c"));
+        fleet.restart("c");
+        recreateKeysOfC(moved - 2);
+        assertThat(operator.run(1, "move --cancel").err()).doesNotContain(FORCE, ROLLBACK);
+    }
+
+    @Test
+    void anotherMoveNeedsForceWhileOriginalsAreKept() throws Exception {
+        addWithoutCleanup(fleet.startNode("c"));
+        fleet.callNode("c", "FLUSHALL");
+        String address = fleet.startNode("d").address();
+        assertThat(operator.run(1, "move --yes --add d --address d=" + address).text())
+                .contains("risk (kept-originals)", "was flushed");
+        assertThat(operator.revision().topology().nodes()).hasSize(3);
+    }
+
+    @Test
+    void markersOfAnAbandonedCleanupDoNotBlockDroppingTheirDatabase() throws Exception {
+        long version = operator.revision().version();
+        addWithoutCleanup(fleet.startNode("c"));
+        operator.run(0, "topology rollback --yes " + version);
+        for (String id : List.of("a", "b")) {
+            fleet.server(id).eval("redis.call('SELECT', 1) redis.call('DEL', unpack(redis.call('KEYS', 'k*')))");
+        }
+        operator.run(0, "move --databases 1 --yes");
+        assertThat(fleet.callNode("a", "INFO keyspace")).doesNotContain("db1");
     }
 
     @Test
@@ -109,7 +157,7 @@ class LossAdviceTest {
         fleet.snapshot("c", fleet.folder());
         fleet.restart("c", "--dir", fleet.folder().toString());
         assertThat(operator.run(1, "move --cancel").err())
-                .contains("was restarted", counts(1, moved, moved, 0))
+                .contains("was restarted", kept(1, moved))
                 .doesNotContain(FORCE, ROLLBACK);
     }
 
@@ -132,7 +180,7 @@ class LossAdviceTest {
         replica.call("REPLICAOF NO ONE");
         address.setTarget(replica.port());
         assertThat(operator.run(1, "move --cancel").err())
-                .contains("has failed over", counts(1, moved, moved, 0))
+                .contains("has failed over", kept(1, moved))
                 .doesNotContain(FORCE, ROLLBACK, "flush", "restarted");
     }
 }

@@ -32,24 +32,32 @@ final class LossAdvice {
         }
         if (report.mayBeIntended()) {
             lines.add("If the flush was intended, as when an application clears its cache, this command deletes all"
-                    + " originals without a prompt, including " + Formatting.plural(report.missingKeys(), "key")
-                    + " of which there is no other copy: "
+                    + " originals without a prompt, including " + Formatting.plural(report.onlyCopies(), "key")
+                    + " whose content may have no other copy: "
                     + MoveCommandLine.of(location, credentials, "--cancel --force"));
         }
         report.rollbackVersion()
                 .ifPresent(version -> lines.add(
-                        "The new owners have lost all moved keys. If you cannot restore them, a rollback serves the"
-                                + " remaining originals as of the cutover. It hides all later writes to the moved keys,"
-                                + " brings back those that clients have deleted since, and does not restore originals"
-                                + " that the cleanup has already deleted: "
+                        "The new owners have lost all of their data. If you cannot restore it, a rollback serves the "
+                                + Formatting.plural(report.originals(), "remaining original")
+                                + " as of the cutover. It hides all later writes to the moved keys, brings back"
+                                + " those that clients have deleted since, and does not restore originals that the"
+                                + " cleanup has already deleted: "
                                 + MoveCommandLine.rollback(location, credentials, version)));
         return lines;
     }
 
     private static String describe(LossReport.KeyCounts counts) {
+        String keys = Formatting.plural(counts.ownerKeys(), "key");
+        String missing = Formatting.count(counts.missing());
         return "database " + counts.database() + ": the old owners have "
                 + Formatting.plural(counts.originals(), "original") + "; node "
-                + counts.owner().quotedId() + " has " + Formatting.plural(counts.ownerKeys(), "key") + ", and lacks "
-                + Formatting.count(counts.missing()) + " of the originals";
+                + counts.owner().quotedId()
+                + (counts.isDatabaseLost()
+                        ? " has lost this database, and now has " + keys + ": " + missing
+                                + " of the originals are missing, and "
+                                + Formatting.count(counts.originals() - counts.missing())
+                                + " written again, possibly without the old content"
+                        : " has " + keys + ", and lacks " + missing + " of the originals");
     }
 }

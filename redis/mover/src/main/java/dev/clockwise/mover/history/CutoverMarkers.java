@@ -31,9 +31,13 @@ import java.util.stream.Stream;
  *
  * <p>All methods expect a connection to database 0, and leave that database selected.
  */
-final class CutoverMarkers {
+enum CutoverMarkers {
+    /** The markers of the cutover. */
+    CUTOVER("cutover"),
+    /** The markers of a cleanup that was forced after a loss. They leave the evidence of that loss in place. */
+    FORCED("forced");
+
     private static final String KEY = ReservedKeys.REPLICATION;
-    private static final String LIST_FIELD = "cutover databases";
     private static final Pattern MARKER = Pattern.compile("(\\d{1,19}) (\\S+)");
     private static final Pattern LIST = Pattern.compile("\\d{1,3}( \\d{1,3}){0,255}");
 
@@ -64,10 +68,18 @@ final class CutoverMarkers {
      */
     record Listing(List<Integer> listed, SortedMap<Integer, Marker> found) {}
 
-    private CutoverMarkers() {}
+    private final String prefix;
+
+    CutoverMarkers(String prefix) {
+        this.prefix = prefix;
+    }
+
+    String prefix() {
+        return prefix;
+    }
 
     /** Marks database 0 and the given databases. */
-    static CompletableFuture<?> write(AsyncNodeClient server, Collection<Integer> databases, Marker marker) {
+    CompletableFuture<?> write(AsyncNodeClient server, Collection<Integer> databases, Marker marker) {
         List<Integer> marked = Stream.concat(Stream.of(0), databases.stream())
                 .distinct()
                 .sorted()
@@ -75,7 +87,7 @@ final class CutoverMarkers {
         String value = marker.version() + " " + marker.runId();
         String list = marked.stream().map(String::valueOf).collect(Collectors.joining(" "));
         IntFunction<List<String>> pairs = database ->
-                database == 0 ? List.of(field(0), value, LIST_FIELD, list) : List.of(field(database), value);
+                database == 0 ? List.of(field(0), value, listField(), list) : List.of(field(database), value);
         return sendInEach(server, marked, database -> command("HSET", KEY, pairs.apply(database)))
                 .thenCompose(replies -> replies.stream().anyMatch(CutoverMarkers::isOutOfMemory)
                         ? sendInEach(
@@ -87,8 +99,8 @@ final class CutoverMarkers {
     }
 
     /** Reads the list in database 0, and the markers of the listed databases. */
-    static CompletableFuture<Listing> readListed(AsyncNodeClient server) {
-        return server.execute("HMGET", KEY, field(0), LIST_FIELD).thenCompose(reply -> {
+    CompletableFuture<Listing> readListed(AsyncNodeClient server) {
+        return server.execute("HMGET", KEY, field(0), listField()).thenCompose(reply -> {
             List<Value> fields = RespConversions.listOf(reply);
             String list = fields.get(1).toString();
             List<Integer> listed = LIST.matcher(list).matches()
@@ -103,13 +115,13 @@ final class CutoverMarkers {
     }
 
     /** Reads the markers of all databases below {@code count}, whether they are listed or not. */
-    static CompletableFuture<SortedMap<Integer, Marker>> readAll(AsyncNodeClient server, int count) {
+    CompletableFuture<SortedMap<Integer, Marker>> readAll(AsyncNodeClient server, int count) {
         return server.info("keyspace")
                 .thenCompose(info ->
                         read(server, List.copyOf(info.databasesInUse(count).keySet())));
     }
 
-    private static CompletableFuture<SortedMap<Integer, Marker>> read(AsyncNodeClient server, List<Integer> databases) {
+    private CompletableFuture<SortedMap<Integer, Marker>> read(AsyncNodeClient server, List<Integer> databases) {
         return sendInEach(server, databases, database -> command("HGET", KEY, field(database)))
                 .thenApply(replies -> {
                     requireNoError(server, "HGET", replies);
@@ -123,16 +135,20 @@ final class CutoverMarkers {
     }
 
     /** Deletes the markers of the given databases. Database 0 keeps its marker, and loses the list instead. */
-    static CompletableFuture<?> delete(AsyncNodeClient server, List<Integer> databases) {
+    CompletableFuture<?> delete(AsyncNodeClient server, List<Integer> databases) {
         return sendInEach(
                         server,
                         databases,
-                        database -> command("HDEL", KEY, database == 0 ? LIST_FIELD : field(database)))
+                        database -> command("HDEL", KEY, database == 0 ? listField() : field(database)))
                 .thenAccept(replies -> requireNoError(server, "HDEL", replies));
     }
 
-    private static String field(int database) {
-        return "cutover " + database;
+    private String field(int database) {
+        return prefix + " " + database;
+    }
+
+    private String listField() {
+        return prefix + " databases";
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.history.CutoverMarkers.Listing;
 import dev.clockwise.mover.history.CutoverMarkers.Marker;
 import dev.clockwise.mover.history.OwnerLoss.Cause;
+import dev.clockwise.mover.server.AsyncLoops;
 import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.router.fence.Sha1;
 import dev.clockwise.topology.document.Revision;
@@ -16,9 +17,11 @@ import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -31,16 +34,29 @@ import java.util.concurrent.CompletableFuture;
  * <p>Two comments in the script cache, which survives flushes and evictions, explain a missing marker. One has the run
  * ID, and distinguishes a flush from a restart. The other has the flush count, and distinguishes an eviction from a
  * counted flush on a server that may evict any key.
- *
- * @param databases the fleet's database count
- * @param holdVersion the version that paused commands for the cutover
  */
-public record CutoverRecord(int databases, long holdVersion) {
+public final class CutoverRecord {
 
     private static final List<String> FLUSH_COMMANDS = List.of("flushall", "flushdb", "swapdb", "replicaof", "slaveof");
 
+    private final int databases;
+    private final long holdVersion;
+    private final CutoverMarkers fields;
+
+    private CutoverRecord(int databases, long holdVersion, CutoverMarkers fields) {
+        this.databases = databases;
+        this.holdVersion = holdVersion;
+        this.fields = fields;
+    }
+
+    /** Returns the record for the revision that paused commands for the cutover. */
     public static CutoverRecord of(Revision hold) {
-        return new CutoverRecord(hold.topology().databases(), hold.version());
+        return new CutoverRecord(hold.topology().databases(), hold.version(), CutoverMarkers.CUTOVER);
+    }
+
+    /** Returns a separate record, with which a cleanup that was forced after a loss detects a further loss. */
+    public CutoverRecord forForcedCleanup() {
+        return new CutoverRecord(databases, holdVersion, CutoverMarkers.FORCED);
     }
 
     /**
@@ -52,7 +68,7 @@ public record CutoverRecord(int databases, long holdVersion) {
     public CompletableFuture<?> write(AsyncNodeClient server, Collection<Integer> copied, InfoReply info) {
         // A server may forbid SCRIPT LOAD. A missing marker then always counts as a loss.
         return CompletableFuture.allOf(
-                CutoverMarkers.write(server, copied, markerFor(info)),
+                fields.write(server, copied, markerFor(info)),
                 server.send(command("SCRIPT", "LOAD", runComment(info))),
                 server.send(command("SCRIPT", "LOAD", flushComment(info))));
     }
@@ -74,7 +90,7 @@ public record CutoverRecord(int databases, long holdVersion) {
 
     /** Returns why a new owner may have lost keys since the cutover, or empty if it is known to have kept them. */
     public CompletableFuture<Optional<OwnerLoss>> findLoss(AsyncNodeClient owner) {
-        CompletableFuture<Listing> markers = CutoverMarkers.readListed(owner);
+        CompletableFuture<Listing> markers = fields.readListed(owner);
         return owner.info("server")
                 .thenCombine(markers, (info, listing) -> isComplete(listing, markerFor(info)))
                 .thenCompose(complete -> complete
@@ -94,7 +110,7 @@ public record CutoverRecord(int databases, long holdVersion) {
             CompletableFuture<Boolean> fenced = owner.hasFenceSinceRestart(holdVersion);
             return CompletableFuture.allOf(sameRun, sameFlushCount, fenced)
                     .thenCombine(
-                            CutoverMarkers.readAll(owner, databases),
+                            fields.readAll(owner, databases),
                             (answered, markers) -> new Observation(
                                             info,
                                             markers,
@@ -103,7 +119,7 @@ public record CutoverRecord(int databases, long holdVersion) {
                                             sameFlushCount.join(),
                                             fenced.join())
                                     .findCause(markerFor(info))
-                                    .map(cause -> new OwnerLoss(owner.node(), cause, markers.isEmpty())));
+                                    .map(cause -> new OwnerLoss(owner.node(), cause, Set.copyOf(markers.keySet()))));
         });
     }
 
@@ -154,7 +170,7 @@ public record CutoverRecord(int databases, long holdVersion) {
     public CompletableFuture<Boolean> awaitsCleanup(AsyncNodeClient source) {
         return databases == 1
                 ? completedFuture(false)
-                : CutoverMarkers.readAll(source, databases)
+                : fields.readAll(source, databases)
                         .thenApply(markers -> markers.tailMap(1).values().stream()
                                 .anyMatch(marker -> marker.version() == holdVersion));
     }
@@ -165,12 +181,31 @@ public record CutoverRecord(int databases, long holdVersion) {
      * @param firstVersion older markers are kept, because they may still protect the originals of an earlier move
      */
     public CompletableFuture<?> deleteMarkers(AsyncNodeClient server, long firstVersion) {
-        return databases == 1
-                ? completedFuture(null)
-                : CutoverMarkers.readAll(server, databases).thenCompose(markers -> {
+        return AsyncLoops.sequentially(
+                databases == 1 ? List.of() : List.of(CutoverMarkers.values()),
+                kind -> kind.readAll(server, databases).thenCompose(markers -> {
                     markers.values().removeIf(marker -> marker.version() < firstVersion);
-                    return CutoverMarkers.delete(server, List.copyOf(markers.keySet()));
-                });
+                    return kind.delete(server, List.copyOf(markers.keySet()));
+                }));
+    }
+
+    /**
+     * Returns an {@code INFO} reply without those databases from {@code from} to below {@code to} whose only key has
+     * the markers of an abandoned cleanup.
+     */
+    public static CompletableFuture<InfoReply> hideMarkers(AsyncNodeClient server, InfoReply info, int from, int to) {
+        if (from >= to || !info.keysByDatabase().subMap(from, to).containsValue(1L)) {
+            return completedFuture(info);
+        }
+        Map<String, String> visible = new LinkedHashMap<>(info.fields());
+        return AsyncLoops.sequentially(
+                        List.of(CutoverMarkers.values()),
+                        kind -> kind.readAll(server, to)
+                                .thenAccept(markers -> markers.tailMap(from).keySet().stream()
+                                        .map(database -> "db" + database)
+                                        .filter(name -> info.number(name) == 1)
+                                        .forEach(visible::remove)))
+                .thenApply(read -> new InfoReply(visible));
     }
 
     private Marker markerFor(InfoReply info) {
@@ -184,11 +219,12 @@ public record CutoverRecord(int databases, long holdVersion) {
     }
 
     private String runComment(InfoReply info) {
-        return "-- cutover " + holdVersion + " run " + markerFor(info).runId();
+        return "-- " + fields.prefix() + " " + holdVersion + " run "
+                + markerFor(info).runId();
     }
 
     private String flushComment(InfoReply info) {
-        return "-- cutover " + holdVersion + " flushes " + flushCount(info);
+        return "-- " + fields.prefix() + " " + holdVersion + " flushes " + flushCount(info);
     }
 
     private static CompletableFuture<Boolean> exists(AsyncNodeClient server, String script) {

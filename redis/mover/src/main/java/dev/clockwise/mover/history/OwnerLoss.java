@@ -2,13 +2,14 @@ package dev.clockwise.mover.history;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import java.util.Set;
 
 /**
  * The reason why a new owner may lack keys that were moved to it.
  *
- * @param allDatabases whether the server has none of the move's markers left
+ * @param markedDatabases the databases that still have a marker, and so have not lost all of their keys
  */
-public record OwnerLoss(Node owner, Cause cause, boolean allDatabases) {
+public record OwnerLoss(Node owner, Cause cause, Set<Integer> markedDatabases) {
 
     /** What has happened to the server since the cutover. */
     public enum Cause {
@@ -27,7 +28,7 @@ public record OwnerLoss(Node owner, Cause cause, boolean allDatabases) {
     }
 
     public static OwnerLoss unreachable(Node owner) {
-        return new OwnerLoss(owner, Cause.UNREACHABLE, false);
+        return new OwnerLoss(owner, Cause.UNREACHABLE, Set.of());
     }
 
     /** Returns a sentence that names the node and the cause. */

@@ -2,6 +2,7 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.history.CutoverRecord;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.topology.document.Revision;
@@ -31,6 +32,9 @@ final class DatabaseReduction implements Cutover.Copy {
             FenceBarrier barrier = new FenceBarrier(job, servers);
             barrier.requireRouters(started.version());
             servers.requireOwnData(started, servers.all());
+            // An abandoned cleanup leaves markers, which would count as keys.
+            job.waiter()
+                    .awaitAll(servers.all(), server -> CutoverRecord.of(started).deleteMarkers(server, 0));
             barrier.prepareHold(started.version());
             if (!new Cutover(job, servers, barrier, started.version())
                     .run(new DatabaseReduction(job, servers, after.databases()))) {

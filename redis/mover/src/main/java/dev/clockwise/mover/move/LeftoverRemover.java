@@ -208,7 +208,7 @@ final class LeftoverRemover {
             if (!sources.isEmpty()) {
                 servers.requireDistinctPrimaries(unreachable.keySet());
                 servers.requireOwnData(move.last(), sources);
-                acceptLosses(losses, sources);
+                CutoverRecord watched = losses.isEmpty() ? cutover : recordForcedCleanup(sources);
                 if (move.hasSoleOwners() && known.equals(KnownKeys.NONE)) {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new Durability(job).ensurePersisted(sources, servers.targets());
@@ -217,7 +217,7 @@ final class LeftoverRemover {
                     waiter.setPeriodicTask(servers::keepAlive);
                     new TargetReplicas(job, reachableOwners()).await();
                 }
-                deleteLeftovers(sources, known);
+                deleteLeftovers(sources, known, watched);
             }
             if (!skipReasons.isEmpty()) {
                 throw new MoveException(skipReasons.get(0));
@@ -304,13 +304,12 @@ final class LeftoverRemover {
             return move.hasSoleOwners() ? servers.targets() : List.of();
         }
 
-        /** Renews the record of the owners whose loss {@code --force} has accepted, so that a further loss is detected. */
-        private void acceptLosses(List<OwnerLoss> losses, List<AsyncNodeClient> sources) {
-            if (!losses.isEmpty()) {
-                Set<Integer> databases = servers.databasesInUse(sources, current.databases());
-                waiter.awaitAll(
-                        losses, loss -> cutover.writeWithCurrentInfo(servers.connectionTo(loss.owner()), databases));
-            }
+        /** Marks the owners again after {@code --force} has accepted a loss, so that a further loss is detected. */
+        private CutoverRecord recordForcedCleanup(List<AsyncNodeClient> sources) {
+            CutoverRecord forced = cutover.forForcedCleanup();
+            Set<Integer> databases = servers.databasesInUse(sources, current.databases());
+            waiter.awaitAll(soleOwners(), owner -> forced.writeWithCurrentInfo(owner, databases));
+            return forced;
         }
 
         private MoveException keepOriginals(List<OwnerLoss> losses, List<AsyncNodeClient> sources) {
@@ -324,14 +323,14 @@ final class LeftoverRemover {
                     new MoveException(losses.stream().map(OwnerLoss::describe).collect(Collectors.joining("; "))));
         }
 
-        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known) {
+        private void deleteLeftovers(List<AsyncNodeClient> sources, KnownKeys known, CutoverRecord watched) {
             job.stats().beginStep(Step.REMOVE);
             List<AsyncNodeClient> owners = move.cutOver() ? servers.targets() : List.of();
             waiter.awaitAll(owners, client -> client.execute("PING"));
             // Reread the topology after connecting. Any later change can detect this mover by its connections.
             publisher.read();
             AtomicLong deleted = new AtomicLong();
-            FlushDetector flushDetector = new FlushDetector(waiter, soleOwners(), cutover);
+            FlushDetector flushDetector = new FlushDetector(waiter, soleOwners(), watched);
             Runnable requireNoFlush = () -> waiter.await(flushDetector.poll());
             waiter.setPeriodicTask(() -> {
                 job.stats().addRemoved(deleted.getAndSet(0));

@@ -35,11 +35,13 @@ final class LossAssessor {
 
     /** The running counts of one owner in one database. Updated in the event loop. */
     private static final class Tally {
+        final OwnerLoss loss;
         final AsyncNodeClient owner;
         long originals;
         long missing;
 
-        Tally(AsyncNodeClient owner) {
+        Tally(OwnerLoss loss, AsyncNodeClient owner) {
+            this.loss = loss;
             this.owner = owner;
         }
     }
@@ -65,8 +67,11 @@ final class LossAssessor {
                 counts.addAll(count(losses, sources, database));
             }
             boolean isTotal = losses.size() == servers.targets().size()
-                    && losses.stream().allMatch(loss -> loss.allDatabases() && loss.cause() != OwnerLoss.Cause.UNKNOWN)
-                    && counts.stream().anyMatch(count -> count.missing() > 0);
+                    && losses.stream()
+                            .allMatch(
+                                    loss -> loss.markedDatabases().isEmpty() && loss.cause() != OwnerLoss.Cause.UNKNOWN)
+                    && 2 * counts.stream().mapToLong(KeyCounts::missing).sum()
+                            > counts.stream().mapToLong(KeyCounts::originals).sum();
             return new LossReport(losses, counts, true, isTotal ? findVersionBeforeMove() : OptionalLong.empty());
         } catch (MoveException e) {
             job.stats().reportNotice("the remaining originals could not be counted: " + e.getMessage());
@@ -86,7 +91,8 @@ final class LossAssessor {
         NodeClientFactory clientFactory = servers.clientFactory();
         Map<String, Tally> byServer = new LinkedHashMap<>();
         for (OwnerLoss loss : losses) {
-            byServer.put(MovingKeys.server(loss.owner()), new Tally(clientFactory.newClient(loss.owner(), database)));
+            byServer.put(
+                    MovingKeys.server(loss.owner()), new Tally(loss, clientFactory.newClient(loss.owner(), database)));
         }
         job.waiter()
                 .awaitAll(
@@ -99,8 +105,10 @@ final class LossAssessor {
                     - numberOf(job.waiter().await(tally.owner.execute("EXISTS", ReservedKeys.ALL)));
             tally.owner.close();
             if (tally.originals > 0) {
+                boolean isLost = tally.loss.cause() != OwnerLoss.Cause.UNKNOWN
+                        && !tally.loss.markedDatabases().contains(database);
                 counts.add(new KeyCounts(
-                        tally.owner.node(), database, tally.originals, tally.missing, Math.max(0, ownerKeys)));
+                        tally.owner.node(), database, tally.originals, tally.missing, Math.max(0, ownerKeys), isLost));
             }
         }
         return counts;

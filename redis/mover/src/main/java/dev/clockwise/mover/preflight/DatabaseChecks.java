@@ -8,12 +8,14 @@ import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.history.CutoverRecord;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.InfoReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -67,7 +69,7 @@ public final class DatabaseChecks {
         try (NodeClientFactory clientFactory = NodeClientFactory.open(servers, current.version(), options)) {
             BlockingNodeClient.forEachConcurrently(servers, node -> {
                 try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                    client.await("INFO", UnservedKeys.requireNone(client.async(), count));
+                    UnservedKeys.requireNone(node, readInfo(client, "keyspace", current, count), count);
                     try {
                         uses.addAll(DatabaseClients.describe(client.clients(), count));
                     } catch (MoveException e) {
@@ -81,11 +83,21 @@ public final class DatabaseChecks {
         if (!uses.isEmpty()) {
             findings.add(risk(Formatting.list(List.copyOf(uses), MAX_LISTED) + ", which \"databases: " + count
                     + "\" drops: such clients get errors, and some then write to database 0; switch them to a"
-                    + " database that stays, and wait one minute"));
+                    + " database that stays, and wait two minutes"));
         }
         return findings.stream()
                 .sorted(Comparator.comparing(PreflightFinding::text))
                 .toList();
+    }
+
+    /** Reads {@code INFO} without the markers in dropped databases, because lowering the count deletes them. */
+    static InfoReply readInfo(BlockingNodeClient client, String section, Revision current, int count) {
+        return client.await(
+                "INFO",
+                client.async()
+                        .info(section)
+                        .thenCompose(info -> CutoverRecord.hideMarkers(
+                                client.async(), info, count, current.topology().databases())));
     }
 
     static List<PreflightFinding> checkRoutersAndServers(

@@ -11,9 +11,6 @@ import java.util.regex.Pattern;
 /** Finds the clients of dropped databases in a server's {@code CLIENT LIST}. An empty database can still be in use. */
 final class DatabaseClients {
 
-    /** Routers keep unused connections open for at least this long. A longer idle time says nothing about clients. */
-    private static final int RECENT_USE_SECONDS = 60;
-
     private static final Pattern ANNOUNCEMENT =
             Pattern.compile(".*" + PresenceAnnouncer.HIGHEST_DATABASE + "(\\d{1,3})");
 
@@ -35,8 +32,7 @@ final class DatabaseClients {
             Matcher announcement = ANNOUNCEMENT.matcher(name);
             if (announcement.matches()) {
                 database = Integer.parseInt(announcement.group(1));
-            } else if (name.endsWith(",probe") // health checks select the last database
-                    || (!client.isWaitingForKeys() && client.number("idle") > RECENT_USE_SECONDS)) {
+            } else if (name.endsWith(",probe")) { // health checks select the last database
                 return Optional.empty();
             }
         }

@@ -14,6 +14,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * only if a move left them behind and their owners have lost no data since. Thread-safe.
  */
 final class OnlyCopyCheck {
+
+    private static final String SEE_GUIDE = "see \"A new server has lost its keys\" in docs/guides/failures.md";
 
     private final String storeName;
     private final MoveHistory history;
@@ -82,8 +85,21 @@ final class OnlyCopyCheck {
             return Optional.of("no earlier move is known to have left them there: check that the routers follow "
                     + storeName + ", and the order of BEFORE and AFTER");
         }
-        return findOwnerLoss(true)
-                .map(loss -> loss + ": see \"A new server has lost its keys\" in docs/guides/failures.md");
+        return findOwnerLoss(true).map(loss -> loss + ": " + SEE_GUIDE);
+    }
+
+    /** Returns a risk if the last move has kept its originals. Another move would make its cleanup impossible. */
+    Optional<PreflightFinding> checkKeptOriginals() {
+        return history.cleanableAt(current)
+                .filter(move -> current.next().isEmpty() && move.hasSoleOwners())
+                .map(move -> Originals.read(move, move.before().nodes(), current, options))
+                .filter(originals -> originals.anyIs(KeyStatus.ONLY_COPIES))
+                .flatMap(Originals::loss)
+                .map(loss -> new PreflightFinding(
+                        PreflightFinding.Level.RISK,
+                        "kept-originals",
+                        "the last move has kept originals that may be the only copies, because " + loss.describe()
+                                + ", and later moves may delete them: first " + SEE_GUIDE));
     }
 
     /** Describes an owner that may have lost keys whose originals may still be on the targets. */
@@ -97,7 +113,7 @@ final class OnlyCopyCheck {
             return originals
                     .loss()
                     .filter(loss -> unexplained || originals.anyIs(KeyStatus.ONLY_COPIES, KeyStatus.UNKNOWN))
-                    .map(loss -> isCauseKnown ? loss : new OwnerLoss(loss.owner(), OwnerLoss.Cause.UNKNOWN, false))
+                    .map(loss -> isCauseKnown ? loss : new OwnerLoss(loss.owner(), OwnerLoss.Cause.UNKNOWN, Set.of()))
                     .map(OwnerLoss::describe);
         });
     }

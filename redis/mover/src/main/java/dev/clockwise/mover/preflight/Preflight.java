@@ -199,6 +199,7 @@ public record Preflight(
                         node -> !unknownServers.contains(MovingKeys.server(node)) && history.wasInFleet(node, current),
                         onlyCopies::risk)
                 .run());
+        onlyCopies.checkKeptOriginals().ifPresent(findings::add);
         if (cluster != null) {
             findings.addAll(ClusterChecks.check(cluster, claimed, moving.before(), sources, targets));
         }

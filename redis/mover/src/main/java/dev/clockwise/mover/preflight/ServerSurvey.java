@@ -70,9 +70,9 @@ record ServerSurvey(
         // These replies arrive in the same round trip as INFO.
         CompletableFuture<List<Value>> config = connection.async().pipeline(ClientSettings.COMMANDS);
         CompletableFuture<List<ClientEntry>> clientList = connection.async().clients();
-        InfoReply info = connection.await("INFO", connection.async().info("default"));
-        ClientSettings settings = ClientSettings.parse(node.id(), name(node), connection.await("CONFIG", config));
         int databaseCount = moving.after().topology().databases();
+        InfoReply info = DatabaseChecks.readInfo(connection, "default", current, databaseCount);
+        ClientSettings settings = ClientSettings.parse(node.id(), name(node), connection.await("CONFIG", config));
         MovePermissions permissions = MovePermissions.of(connection, isTarget, moving.isReplicated(), databaseCount);
         List<DatabaseSample> samples = new ArrayList<>();
         Set<PreflightFinding> moduleFindings = new LinkedHashSet<>();

@@ -1,5 +1,6 @@
 package dev.clockwise.mover.server;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
@@ -20,10 +21,15 @@ public final class UnservedKeys {
     /** Reads a server's keyspace section. The future fails if a database from {@code count} on has keys. */
     public static CompletableFuture<InfoReply> requireNone(AsyncNodeClient server, int count) {
         return server.info("keyspace").thenApply(info -> {
-            describe(info, count).ifPresent(problem -> {
-                throw new MoveException(AsyncNodeClient.describe(server.node()) + problem);
-            });
+            requireNone(server.node(), info, count);
             return info;
+        });
+    }
+
+    /** Throws if a server's keyspace section has keys in a database from {@code count} on. */
+    public static void requireNone(Node server, InfoReply info, int count) {
+        describe(info, count).ifPresent(problem -> {
+            throw new MoveException(AsyncNodeClient.describe(server) + problem);
         });
     }
 

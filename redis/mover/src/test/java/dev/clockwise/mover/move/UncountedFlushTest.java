@@ -71,6 +71,15 @@ class UncountedFlushTest extends MoveFixture {
         assertThat(outcome.originalsKept()).isTrue();
     }
 
+    @Test
+    void interruptedForcedCleanupDoesNotExcuseTheLoss() {
+        crashMoveAt(Step.REMOVE, threeNodes);
+        call(c, "FLUSHALL");
+        faults.put(Step.REMOVE, Mover::stop);
+        assertThat(run(source, Mover::cancelByForce).removed()).isZero();
+        assertThat(run(source, Mover::cancel).removed()).isZero();
+    }
+
     /** A router that follows ZooKeeper or etcd recreates a missing fence with the version that it knows. */
     @Test
     void recreatedFenceDoesNotHideAFlushJustBeforeTheCutover() {

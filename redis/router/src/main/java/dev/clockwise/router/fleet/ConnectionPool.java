@@ -23,6 +23,10 @@ public final class ConnectionPool {
     private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MAX_IDLE_NANOS = TimeUnit.MINUTES.toNanos(30);
+
+    /** Applies outside database 0, because a move that drops a database takes a connection to it for a client. */
+    private static final long MAX_IDLE_IN_OTHER_DATABASES_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final int MAX_IDLE_PER_NODE = 4;
     private static final int MAX_IDLE_TOTAL = 128;
 
@@ -75,11 +79,11 @@ public final class ConnectionPool {
         idle.values().forEach(queue -> queue.forEach(entry -> entry.connection().announceVersion()));
     }
 
-    private void trim(ArrayDeque<IdleConnection> queue, int limit) {
+    private void trim(ArrayDeque<IdleConnection> queue, int limit, long maxIdleNanos) {
         queue.removeIf(entry -> entry.connection().isClosed());
         while (!queue.isEmpty()
                 && loop.nanoTime() - queue.getFirst().sinceNanos()
-                        >= (queue.size() > limit ? SWEEP_INTERVAL_NANOS : MAX_IDLE_NANOS)) {
+                        >= (queue.size() > limit ? SWEEP_INTERVAL_NANOS : maxIdleNanos)) {
             BackgroundTasks.runGuarded(queue.removeFirst().connection()::close);
         }
     }
@@ -92,7 +96,7 @@ public final class ConnectionPool {
             PoolKey key = entry.getKey();
             int limit =
                     table.has(key.endpoint()) && table.hasDatabase(key.database()) ? Math.min(perNode, remaining) : 0;
-            trim(entry.getValue(), limit);
+            trim(entry.getValue(), limit, key.database() == 0 ? MAX_IDLE_NANOS : MAX_IDLE_IN_OTHER_DATABASES_NANOS);
             remaining -= Math.min(limit, entry.getValue().size());
         }
         announceVersion(); // a busy server may have rejected the last announcement

@@ -36,7 +36,7 @@ class DatabaseConnectionsTest extends GatedRouterTestBase {
     void anUnusedConnectionClosesAndReopensInItsDatabase() throws Exception {
         GatedClient client = start(1);
         long open = network.openConnections();
-        client.roundTrips("SELECT 1;INCR k;");
+        client.roundTrips("SELECT 1;INCR k;WATCH k;UNWATCH;"); // a shared and a pooled connection
         for (int i = 0; i < 130; i++) {
             network.advance(Duration.ofSeconds(1));
             network.roundTrip();

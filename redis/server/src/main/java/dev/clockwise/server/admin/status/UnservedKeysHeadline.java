@@ -49,14 +49,15 @@ final class UnservedKeysHeadline {
 
     /** Returns why raising the count is not enough. */
     private static Optional<String> findObstacle(FleetSnapshot fleet, int needed) {
-        String thenRaise = ", and then raise the count to " + needed + ".";
-        if (fleet.table().isCluster() || needed > Topology.MAX_DATABASES) {
-            return Optional.of("Routers cannot serve these databases here, so copy the keys to one that is served.");
-        } else if (fleet.table().revision().storedReplicas() > 1) {
-            return Optional.of("To serve them, disable replication with clockwise move --replicas 1" + thenRaise);
+        if (fleet.table().isCluster()
+                || fleet.table().revision().storedReplicas() > 1
+                || needed > Topology.MAX_DATABASES) {
+            return Optional.of("Routers cannot serve these databases here, so move the keys to one that is served.");
         }
         return fleet.cluster().fleet().options().policy() == FailurePolicy.REROUTE
-                ? Optional.of("To serve them, restart the routers without \"policy: reroute\"" + thenRaise)
+                ? Optional.of(
+                        "To serve them, restart the routers without \"policy: reroute\", and then raise the count to "
+                                + needed + ".")
                 : Optional.empty();
     }
 }
