@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,8 +64,8 @@ public final class ScriptCache {
     private final Map<String, Entry> entries = new ConcurrentHashMap<>();
 
     /** The holders that hold any script, smallest first. */
-    private final NavigableSet<Holder> holders = new TreeSet<>(
-            Comparator.comparingLong((Holder holder) -> holder.bytes).thenComparingLong(holder -> holder.id));
+    private final NavigableSet<Holder> holders =
+            new TreeSet<>(Comparator.comparingLong(Holder::usage).thenComparingLong(holder -> holder.id));
 
     private final Set<Entry> releasedOneOffs = new LinkedHashSet<>();
     private final Set<Entry> releasedReused = new LinkedHashSet<>();
@@ -76,13 +78,31 @@ public final class ScriptCache {
         return new Holder(id);
     }
 
-    /** Forgets all scripts. */
-    public synchronized void clear() {
+    /** Forgets all scripts, and returns an action that restores them. */
+    public synchronized Runnable clear() {
+        List<Entry> forgotten = List.copyOf(entries.values());
+        Map<Holder, Entry[]> formerlyHeld = new LinkedHashMap<>();
+        holders.forEach(holder -> formerlyHeld.put(holder, holder.held));
         List.copyOf(holders).forEach(Holder::releaseAll);
         entries.clear();
         releasedOneOffs.clear();
         releasedReused.clear();
         releasedBytes = 0;
+        return () -> restore(forgotten, formerlyHeld);
+    }
+
+    private synchronized void restore(List<Entry> forgotten, Map<Holder, Entry[]> formerlyHeld) {
+        for (Entry entry : forgotten) {
+            if (entries.putIfAbsent(entry.script.sha(), entry) == null) {
+                addToReleased(entry);
+            }
+        }
+        formerlyHeld.forEach((holder, held) -> Arrays.stream(held)
+                .filter(entry -> !holder.closed)
+                .map(entry -> entries.get(entry.script.sha()))
+                .filter(Objects::nonNull)
+                .forEach(holder::hold));
+        enforceLimits();
     }
 
     /** Returns the bodies of the scripts that were most recently sent with SCRIPT LOAD. */
@@ -111,6 +131,11 @@ public final class ScriptCache {
         entries.remove(released.script.sha());
     }
 
+    private void addToReleased(Entry entry) {
+        releasedBytes += entry.bytes();
+        (entry.reused ? releasedReused : releasedOneOffs).add(entry);
+    }
+
     private void removeFromReleased(Entry entry) {
         if (releasedOneOffs.remove(entry) || releasedReused.remove(entry)) {
             releasedBytes -= entry.bytes();
@@ -125,6 +150,10 @@ public final class ScriptCache {
         private volatile Entry[] held = NO_ENTRIES;
 
         private long bytes;
+        private volatile boolean closed;
+
+        /** Stays true after {@link #clear}, because the scripts may be restored. */
+        private volatile boolean hasHeld;
 
         private Holder(long id) {
             this.id = id;
@@ -167,6 +196,7 @@ public final class ScriptCache {
                 }
                 entry.reused = true;
                 hold(entry);
+                enforceLimits();
                 return entry.script;
             }
         }
@@ -190,6 +220,7 @@ public final class ScriptCache {
                     entry.reused = true;
                 }
                 hold(entry);
+                enforceLimits();
                 return entry.script;
             }
         }
@@ -210,12 +241,21 @@ public final class ScriptCache {
 
         /** Releases all scripts, after the connection has closed. */
         public void close() {
-            if (held.length > 0) {
+            closed = true;
+            if (hasHeld) {
                 synchronized (ScriptCache.this) {
                     releaseAll();
                     enforceLimits();
                 }
             }
+        }
+
+        /**
+         * Returns the larger of this holder's shares of the byte limit and of the count limit, in bytes. Many small
+         * one-off scripts thus weigh more than a library of a few large scripts.
+         */
+        private long usage() {
+            return Math.max(bytes, (long) held.length * (MAX_HELD_BYTES / MAX_HELD_PER_CONNECTION));
         }
 
         private void hold(Entry entry) {
@@ -226,13 +266,13 @@ public final class ScriptCache {
                 removeFromReleased(entry);
                 heldBytes += entry.bytes();
             }
+            hasHeld = true;
             Entry[] more = Arrays.copyOf(held, held.length + 1);
             more[held.length] = entry;
             update(more, entry.bytes());
             if (more.length > MAX_HELD_PER_CONNECTION) {
                 releaseMiddle();
             }
-            enforceLimits();
         }
 
         /** Keeps both the scripts that an application sent when it started, and those that it is about to call. */
@@ -253,8 +293,7 @@ public final class ScriptCache {
             update(fewer, -entry.bytes());
             if (--entry.holderCount == 0) {
                 heldBytes -= entry.bytes();
-                releasedBytes += entry.bytes();
-                (entry.reused ? releasedReused : releasedOneOffs).add(entry);
+                addToReleased(entry);
             }
         }
 

@@ -72,6 +72,20 @@ class ScriptCacheTest {
     }
 
     @Test
+    void smallOneOffsOfManyConnectionsSpareTheLargeScriptsOfAnother() {
+        Holder application = connect();
+        List<Script> unused =
+                IntStream.range(0, 20).mapToObj(i -> addNew(application, false)).toList();
+        List<Holder> pool = IntStream.range(0, 200).mapToObj(i -> connect()).toList();
+
+        for (int i = 0; i < 40_000; i++) {
+            pool.get(i % pool.size()).add(Unpooled.wrappedBuffer(RespConversions.toArgument("return " + i)), false);
+        }
+
+        assertThat(unused).allMatch(this::has);
+    }
+
+    @Test
     void aFloodSparesTheFirstAndLatestScriptsOfItsOwnConnection() {
         Holder holder = connect();
         List<Script> scripts = IntStream.range(0, FLOOD_SCRIPTS)

@@ -245,6 +245,26 @@ class ScriptAvailabilityTest {
     }
 
     @Test
+    void aScriptFlushThatTheNodesRefuseForgetsNothing() throws Exception {
+        TestClient client =
+                openWithScript(fleet.startRouter(fleet.startNodes(1, "--rename-command", "SCRIPT", "HIDDEN")));
+        assertThat(client.call("SCRIPT FLUSH")).startsWith("-");
+        fleet.callNode("a", "HIDDEN FLUSH");
+        assertRunsInTransaction(client, "k");
+    }
+
+    @Test
+    void largeArgumentsReachTheScriptInBothFormsOfACall() throws Exception {
+        TestClient client = fleet.startRouter(fleet.startNodes(1)).openClient();
+        String echo = "return ARGV[1]";
+        String large = "x".repeat(100_000) + "y";
+        client.ask("EVAL", echo, "1", "k", "small");
+        for (int i = 0; i < 3; i++) {
+            assertThat(client.ask("EVALSHA", sha(echo), "1", "k", large)).isEqualTo(TestClient.bulk(large));
+        }
+    }
+
+    @Test
     void scriptExistsIgnoresAScriptThatOnlyTheServerHas() throws Exception {
         TestClient client = fleet.startRouter(fleet.startNodes(1)).openClient();
         fleet.callNode("a", "SCRIPT LOAD " + INCR);

@@ -40,9 +40,12 @@ public final class ClientScripts {
             case "evalsha", "evalsha_ro" -> command.script(holder.findBySha(request, 1));
             case "script|load" -> add(command, 2, true);
             case "script|flush" -> {
-                if (isValidFlush(request)) {
-                    cache.clear();
-                }
+                Runnable restore = isValidFlush(request) ? cache.clear() : () -> {};
+                command.pending().inspectReply(reply -> {
+                    if (RedisProtocol.isError(reply)) {
+                        restore.run();
+                    }
+                });
             }
             default -> {}
         }
