@@ -52,14 +52,18 @@ class LossAdviceTest {
     }
 
     private static String kept(int database, long originals) {
-        return "database %d: the old owners have %d originals; node \"c\" has %d keys, and lacks 0 of the originals"
-                .formatted(database, originals, originals);
+        return prefix(database, originals) + originals + " keys, and lacks 0 of the originals";
     }
 
     private static String lost(int database, long originals, long recreated) {
-        return ("database %d: the old owners have %d originals; node \"c\" has lost this database, and now has %d key%s:"
-                        + " %d of the originals are missing, and %d written again, possibly without the old content")
-                .formatted(database, originals, recreated, recreated == 1 ? "" : "s", originals - recreated, recreated);
+        return prefix(database, originals) + "lost this database, and now has " + recreated
+                + (recreated == 1 ? " key: " : " keys: ") + (originals - recreated)
+                + " of the originals are missing, and "
+                + recreated + " written again";
+    }
+
+    private static String prefix(int database, long originals) {
+        return "database " + database + ": the old owners have " + originals + " originals; node \"c\" has ";
     }
 
     private void recreateKeysOfC(long count) {
@@ -99,7 +103,9 @@ class LossAdviceTest {
 
         assertThat(follow(advice, FORCE, "").text()).contains("Deleted " + 2 * moved + " leftover keys");
         operator.assertCopies(1);
-        assertThat(fleet.callNode("c", "INFO keyspace")).as("only the recreated key").contains("db1:keys=1,");
+        assertThat(fleet.callNode("c", "INFO keyspace"))
+                .as("only the recreated key")
+                .contains("db1:keys=1,");
     }
 
     @Test

@@ -14,7 +14,7 @@ public enum LargeFlush {
     CLIENT_WAITS;
 
     private static final int MEMBERS = 1_000_000;
-    private static final String FILL_SCRIPT = "redis.call('SELECT', %d) local members = {} for i = 1, %d do"
+    private static final String FILL_SCRIPT = "local members = {} for i = 1, " + MEMBERS + " do"
             + " members[#members + 1] = 'm' .. i"
             + " if #members == 1000 then redis.call('SADD', KEYS[1], unpack(members)) members = {} end end";
 
@@ -25,7 +25,7 @@ public enum LargeFlush {
      * @return the client, which the caller must close
      */
     public TestClient start(RedisServer server, int database, String command) {
-        server.eval(FILL_SCRIPT.formatted(database, MEMBERS), "large-set");
+        server.eval("redis.call('SELECT', " + database + ") " + FILL_SCRIPT, "large-set");
         try (TestClient observer = server.connect()) {
             TestClient client = server.connect();
             observer.call("SELECT " + database);

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /**
  * What the servers record about a cutover, so that any later process can finish its cleanup safely.
@@ -100,7 +101,8 @@ public final class CutoverRecord {
 
     private static boolean isComplete(Listing listing, Marker expected) {
         return !listing.listed().isEmpty()
-                && listing.listed().stream().map(listing.found()::get).allMatch(expected::equals);
+                && listing.listed().stream()
+                        .allMatch(database -> expected.equals(listing.found().get(database)));
     }
 
     private CompletableFuture<Optional<OwnerLoss>> explainMissingMarker(AsyncNodeClient owner, boolean hasList) {
@@ -194,7 +196,7 @@ public final class CutoverRecord {
      * the markers of an abandoned cleanup.
      */
     public static CompletableFuture<InfoReply> hideMarkers(AsyncNodeClient server, InfoReply info, int from, int to) {
-        if (from >= to || !info.keysByDatabase().subMap(from, to).containsValue(1L)) {
+        if (IntStream.range(from, to).noneMatch(database -> info.number("db" + database) == 1)) {
             return completedFuture(info);
         }
         Map<String, String> visible = new LinkedHashMap<>(info.fields());

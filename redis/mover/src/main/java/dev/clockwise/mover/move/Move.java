@@ -18,6 +18,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,9 +134,11 @@ final class Move implements Cutover.Copy {
             Iterator<InfoReply> replies =
                     waiter.awaitAll(servers.all(), server -> server.info("all")).iterator();
             servers.all().forEach(server -> initialInfo.put(server, replies.next()));
+            // A snapshot that has any copy must also have a marker, so that it does not look like a total loss.
+            int databaseCount = startRevision.topology().databases();
+            waiter.await(writeRecord(startRevision, servers.databasesInUse(servers.sources(), databaseCount)));
         }
         waiter.await(copier.copy());
-        waiter.await(writeRecord(startRevision, copier.databases())); // so that the targets' snapshots have markers
         stats.beginStep(Step.COMPARE);
         stats.recordVerification(waiter.await(copier.compare()));
         if (!copier.hasAllNames()) {
@@ -197,7 +200,7 @@ final class Move implements Cutover.Copy {
                 .thenCombine(unflushed, (complete, checked) -> complete);
     }
 
-    private CompletableFuture<Void> writeRecord(Revision revision, List<Integer> databases) {
+    private CompletableFuture<Void> writeRecord(Revision revision, Collection<Integer> databases) {
         return AsyncLoops.concurrently(
                 initialInfo.entrySet(),
                 server -> CutoverRecord.of(revision).write(server.getKey(), databases, server.getValue()));

@@ -154,10 +154,12 @@ final class ReplicatedMove implements Cutover.Copy {
             throw MoveException.retryable("a router has not seen the move");
         }
         job.stats().beginStep(Step.COPY);
+        if (startRevision.nextStoredReplicas() == 1) {
+            writeCutoverRecord(startRevision); // a snapshot that has any copy must also have a marker
+        }
         replicationSteps.resync(membership, Resync.OnLoss.USE_BEST_COPY);
         job.waiter().setPeriodicTask(this::checkLiveness);
         if (startRevision.nextStoredReplicas() == 1) {
-            writeCutoverRecord(startRevision); // so that the servers' snapshots have markers
             new Durability(job).ensurePersisted(servers.sources(), servers.targets());
         }
         barrier.prepareHold(startRevision.version());

@@ -1,5 +1,6 @@
 package dev.clockwise.mover.move;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
@@ -78,6 +79,19 @@ class UncountedFlushTest extends MoveFixture {
         faults.put(Step.REMOVE, Mover::stop);
         assertThat(run(source, Mover::cancelByForce).removed()).isZero();
         assertThat(run(source, Mover::cancel).removed()).isZero();
+    }
+
+    /** Otherwise, a restart from a snapshot with some of the copies would look like a total loss. */
+    @Test
+    void newOwnerIsMarkedBeforeItsFirstCopy() throws IOException {
+        TestClient monitor = fleet.add(fleet.server("c").connect());
+        monitor.call("MONITOR");
+        assertOutcome(Status.MOVED, move(threeNodes));
+        String command;
+        do {
+            command = new String(monitor.read(), UTF_8);
+            assertThat(command).doesNotContain("\"MSET\"");
+        } while (!command.contains("\"cutover 0\""));
     }
 
     /** A router that follows ZooKeeper or etcd recreates a missing fence with the version that it knows. */
