@@ -90,6 +90,25 @@ class AssessServerTest {
     }
 
     @Test
+    void multiKeyCommandsThatTheSampleMissedAreARisk() throws Exception {
+        RedisServer server = fleet.startServer();
+        String move = growth(server);
+        ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), "");
+        assertThat(router.openClient().call("SET a v")).startsWith("+OK");
+        // On a full server, a new router would confirm its mark with EVAL.
+        Waits.until(() -> server.call("HVALS clockwise:replication").contains("confirmed"));
+        server.call("CONFIG SET maxmemory 1");
+        assertThat(during(router.port(), "GET a;MGET a b", () -> CommandRun.expecting(1, move))
+                        .text())
+                .contains("was only partly sampled")
+                .doesNotContain("(traffic)");
+        assertThat(during(router.port(), "RENAME a b;RENAME b a", () -> CommandRun.expecting(1, move))
+                        .text())
+                .containsPattern("risk \\(traffic\\).* ran RENAME while MONITOR was not running");
+        assertThat(server.call("INFO commandstats")).doesNotContain("cmdstat_monitor");
+    }
+
+    @Test
     void newShardPrefixIsCheckedOnlyAgainstItsOwnKeys() throws Exception {
         Path next = fleet.folder().resolve("next.yaml");
         String document =

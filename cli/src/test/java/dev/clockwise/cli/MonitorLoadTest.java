@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.LiveMonitor;
@@ -86,6 +87,35 @@ class MonitorLoadTest {
         // The budget is 4 MiB at the start and in each second. The last burst can overshoot it by its backlog.
         assertThat(info(server).number("total_net_output_bytes"))
                 .isLessThan((coverage.duration().toSeconds() + 2) * (4 << 20) + (16 << 20));
+    }
+
+    @Test
+    void monitorStartsAgainAfterOneVeryLargeValue() throws Exception {
+        RedisServer server = fleet.startServer();
+        server.call("CONFIG SET maxmemory " + (info(server).number("used_memory") + (2 << 20)));
+        TestClient client = fleet.add(server.connect());
+        LiveMonitor.Listener twoBursts = new LiveMonitor.Listener() {
+            private int bursts;
+
+            @Override
+            public void onClients(List<ClientEntry> clients) {
+                if (++bursts == 1) { // awaiting the reply would lengthen the burst
+                    assertThatCode(() -> client.send("EVAL", "redis.call('EXISTS', string.rep('\\1', 2000000))", "0"))
+                            .doesNotThrowAnyException();
+                }
+            }
+
+            @Override
+            public boolean continues(Duration elapsed) {
+                return bursts < 2 && elapsed.compareTo(Waits.TIMEOUT) < 0;
+            }
+        };
+        Coverage coverage = LiveMonitor.watch(
+                TestFleet.node("a", server.port()),
+                TestFleet::withLongTimeouts,
+                TrafficAnalyzer.of(null, operation -> {}),
+                twoBursts);
+        assertThat(coverage.bursts()).isGreaterThanOrEqualTo(2);
     }
 
     @Test

@@ -7,14 +7,12 @@ import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
-import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.reply.MonitorParser;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -69,7 +67,6 @@ public final class LiveMonitor {
     private final MonitorParser parser = TrafficAnalyzer.newParser();
     private final CompletableFuture<Coverage> finished = new CompletableFuture<>();
     private CompletableFuture<?> measurement = CompletableFuture.completedFuture(null);
-    private InfoReply initialCalls = new InfoReply(Map.of());
 
     /** The burst that is ready, running or draining; null while the next one connects. */
     private @Nullable Burst burst;
@@ -106,7 +103,7 @@ public final class LiveMonitor {
 
     private CompletableFuture<Void> start() {
         return control.info("commandstats")
-                .thenAccept(calls -> initialCalls = calls)
+                .thenAccept(traffic::beginSample)
                 .thenCompose(done -> measure())
                 .thenCompose(done -> CompletableFuture.allOf(connect(0), factory.delay(MIN_GAP_NANOS)))
                 .thenCompose(done -> measure())
@@ -166,7 +163,7 @@ public final class LiveMonitor {
             if (duration == null && !truncated) {
                 failOnError(connect(Math.max(MIN_GAP_NANOS, GAP_PER_DRAIN * drainNanos)));
             } else {
-                traffic.findUnseenCommands(initialCalls, calls);
+                traffic.findUnseenCommands(calls);
                 finish();
             }
         }));
@@ -225,6 +222,7 @@ public final class LiveMonitor {
                 close(false);
             } else if (!budget.hasMemoryFor(TICK_NANOS)) {
                 cutShort(NO_MEMORY);
+                budget.decayBurstRate(TICK_NANOS);
             } else if (now - earliestStartNanos >= 0 && budget.hasCreditForBurst()) {
                 state = State.RUNNING;
                 bursts++;

@@ -27,6 +27,7 @@ final class MonitorBudget {
     private static final int LINE_PREFIX_BYTES = 48;
 
     private static final double NANOS_PER_SECOND = 1e9;
+    private static final double BURST_RATE_HALF_LIFE_NANOS = NANOS_PER_SECOND;
 
     private @Nullable InfoReply lastStats;
     private long lastStatsNanos;
@@ -68,6 +69,14 @@ final class MonitorBudget {
     /** Records the actual output of a burst. Scripts can produce much more than the server's input predicts. */
     void recordBurst(long bytes, long nanos) {
         lastBurstBytesPerSecond = perSecond((double) bytes, nanos);
+    }
+
+    /**
+     * Lowers the rate of the last burst, which may be due to one large value, after a wait for memory. Other gaps leave
+     * it unchanged, so that it still limits the next burst if scripts keep producing that much.
+     */
+    void decayBurstRate(long waitedNanos) {
+        lastBurstBytesPerSecond *= Math.pow(0.5, (double) waitedNanos / BURST_RATE_HALF_LIFE_NANOS);
     }
 
     /** Returns whether the server has the memory to buffer the output of the given time. */

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -49,6 +50,7 @@ public final class TrafficAnalyzer {
     private boolean missedKeys;
     private final Set<String> seenCommands = new HashSet<>();
     private List<String> unseenCommands = List.of();
+    private InfoReply initialCalls = new InfoReply(Map.of());
 
     TrafficAnalyzer(CommandTable table, Consumer<Operation> sink) {
         this.table = table;
@@ -222,6 +224,16 @@ public final class TrafficAnalyzer {
         }
     }
 
+    /** Records the server's {@code INFO commandstats} at the start of a live sample. */
+    void beginSample(InfoReply calls) {
+        initialCalls = calls;
+    }
+
+    private boolean ranDuringSample(String command, InfoReply calls) {
+        String field = "cmdstat_" + command;
+        return calls.number(field) != initialCalls.number(field); // CONFIG RESETSTAT lowers the count
+    }
+
     /**
      * Ends a burst of a sample that has gaps. A server logs a script, and the body of a transaction, without
      * interruption, so only {@code truncated} output can end inside one.
@@ -234,15 +246,14 @@ public final class TrafficAnalyzer {
             emitScript();
         }
         endScript();
-        transactions.endBurst(calls.has("cmdstat_watch"), truncated && calls.has("cmdstat_multi"));
+        transactions.endBurst(ranDuringSample("watch", calls), truncated && ranDuringSample("exec", calls));
     }
 
-    /** Finds the commands that can combine keys and ran only in the gaps, from two replies to INFO commandstats. */
-    void findUnseenCommands(InfoReply before, InfoReply after) {
-        unseenCommands = after.fields().keySet().stream()
-                .filter(field -> after.number(field) != before.number(field))
+    /** Finds the commands that can combine keys and ran only in the gaps, from the final INFO commandstats. */
+    void findUnseenCommands(InfoReply calls) {
+        unseenCommands = calls.fields().keySet().stream()
                 .map(field -> field.replaceFirst("^cmdstat_", ""))
-                .filter(name -> !seenCommands.contains(name) && canCombineKeys(name))
+                .filter(name -> ranDuringSample(name, calls) && !seenCommands.contains(name) && canCombineKeys(name))
                 .map(Operation::displayName)
                 .sorted()
                 .toList();
@@ -273,6 +284,11 @@ public final class TrafficAnalyzer {
 
     public long invalidLines() {
         return invalidLines;
+    }
+
+    /** Returns the names of the commands that can combine keys and ran only in the gaps of a live sample. */
+    public List<String> unseenCommands() {
+        return unseenCommands;
     }
 
     /** Returns why keys that belong together may not have been reported, if there is a known reason. */

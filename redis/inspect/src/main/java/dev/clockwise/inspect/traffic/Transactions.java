@@ -145,7 +145,7 @@ final class Transactions {
     /**
      * Reports the transactions that may extend beyond a burst as {@link Kind#PARTIAL}.
      *
-     * @param mayHaveMissedWatch whether any client of the server uses WATCH
+     * @param mayHaveMissedWatch whether any client has sent WATCH since the sample began
      * @param mayHaveMissedExec whether the lines may end between the commands of a transaction
      */
     void endBurst(boolean mayHaveMissedWatch, boolean mayHaveMissedExec) {

@@ -37,6 +37,27 @@ class BurstBoundaryTest {
     }
 
     @Test
+    void onlyAWatchDuringTheSampleMakesABatchPartial() {
+        traffic.beginSample(calls("watch"));
+        send("client", "MULTI", "SET a v", "SET b v", "EXEC");
+        traffic.endBurst(calls("watch", "multi", "exec"), false);
+        assertThat(keysOf(Kind.PARTIAL)).isEmpty();
+        assertThat(keysOf(Kind.SET_BATCH)).containsExactly("a", "b");
+
+        send("client", "MULTI", "SET c v", "EXEC");
+        traffic.endBurst(InfoReply.parse("cmdstat_watch:calls=2,usec=2"), false);
+        assertThat(keysOf(Kind.PARTIAL)).containsExactly("c");
+    }
+
+    @Test
+    void transactionsBeforeTheSampleDoNotMakeTruncatedOutputPartial() {
+        traffic.beginSample(calls("multi", "exec"));
+        send("client", "SET a v", "SET b v");
+        traffic.endBurst(calls("multi", "exec", "set"), true);
+        assertThat(keysOf(Kind.PARTIAL)).isEmpty();
+    }
+
+    @Test
     void watchedKeysWhoseTransactionFallsInAGapArePartial() {
         send("first", "WATCH a");
         send("second", "GET b");
@@ -62,16 +83,17 @@ class BurstBoundaryTest {
     @Test
     void truncatedTransactionIsPartialEvenWithoutItsMulti() {
         send("client", "SET a v");
-        traffic.endBurst(calls("multi"), true);
+        traffic.endBurst(calls("multi", "exec"), true);
         assertThat(keysOf(Kind.PARTIAL)).containsExactly("a");
     }
 
     @Test
     void commandsThatCombineKeysAndRanOnlyInGapsAreMissedKeys() {
         send("client", "SINTER a b");
-        traffic.findUnseenCommands(calls("smove"), calls("smove", "sinter", "get", "mget", "info", "client|list"));
+        traffic.beginSample(calls("smove"));
+        traffic.findUnseenCommands(calls("smove", "sinter", "get", "mget", "info", "client|list"));
         assertThat(traffic.missedKeysReason()).isEmpty();
-        traffic.findUnseenCommands(calls(), calls("rename", "evalsha", "exec"));
+        traffic.findUnseenCommands(calls("rename", "evalsha", "exec"));
         assertThat(traffic.missedKeysReason().orElseThrow()).contains("EVALSHA", "EXEC", "RENAME");
     }
 

@@ -63,6 +63,7 @@ public final class TrafficCheck {
     private final Set<String> splittingRouters = new HashSet<>();
     private final Map<String, String> directClients = new TreeMap<>();
     private final Map<Origin, String> separated = new LinkedHashMap<>();
+    private List<String> unseenCommands = List.of();
     private @Nullable String uncheckedReason = "had no commands on keys";
 
     /** The router is empty for a direct client. */
@@ -111,6 +112,7 @@ public final class TrafficCheck {
             TrafficAnalyzer traffic = TrafficAnalyzer.of(server, this::check);
             Coverage coverage = LiveMonitor.watch(node, options, traffic, new SampleListener(server));
             traffic.finish();
+            unseenCommands = traffic.unseenCommands();
             if (coverage.isCutShort()) {
                 uncheckedReason = "was only partly sampled (" + coverage.cutShortReason() + ")";
             } else if (traffic.missedKeysReason().isPresent() || !blocked.isEmpty()) {
@@ -231,6 +233,13 @@ public final class TrafficCheck {
                         ", which would fail with CROSSNODE: restart the routers with \"transactions: split\", or keep these keys unsharded"));
         findings.addAll(
                 report(RISK, "traffic", " runs ", notAtomic, ", which would be split and no longer atomic" + remedy));
+        findings.addAll(report(
+                RISK,
+                "traffic",
+                " ran ",
+                unseenCommands,
+                " while MONITOR was not running, so their keys are unknown: retry when the server has more free memory"
+                        + " or less traffic, or check yourself that they combine no keys that this move separates"));
         if (known.findings().stream()
                 .noneMatch(finding ->
                         finding.name().equals("clients") && finding.nodes().contains(node.id()))) {
