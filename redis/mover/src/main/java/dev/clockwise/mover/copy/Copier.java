@@ -20,6 +20,7 @@ import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.PackedStrings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -253,7 +254,10 @@ public final class Copier implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Returns the last keys for which even a retry by {@link #copyBig} was outdated. May be called during a step. */
+    /**
+     * Returns the keys for which even a retry by {@link #copyBig} was outdated, and no later attempt has succeeded. May
+     * be called during a step.
+     */
     public List<BigKey> changedWhilePaused() {
         return changedWhilePaused;
     }
@@ -278,19 +282,28 @@ public final class Copier implements AutoCloseable {
         return source.bigKeys()
                 .copyChanged(keys)
                 .thenCompose(unused -> source.syncDirtyKeys())
-                .thenRun(() -> {
-                    List<BigKey> changed = source.bigKeys().pending().stream()
-                            .filter(big -> keys.contains(new Key(big.key())))
-                            .toList();
-                    if (remainingAttempts < MAX_PAUSED_ATTEMPTS && !changed.isEmpty()) {
-                        changedWhilePaused = changed;
-                    }
-                })
+                .thenRun(() -> recordPausedCopy(source, keys, remainingAttempts < MAX_PAUSED_ATTEMPTS))
                 .thenCompose(complete -> remainingAttempts == 1 || keys.stream().noneMatch(source.bigKeys()::isPending)
                         ? done()
                         : clientFactory
                                 .delay(RETRY_DELAY_NANOS)
                                 .thenCompose(later -> copyBigAt(source, keys, remainingAttempts - 1)));
+    }
+
+    private void recordPausedCopy(CopySource source, Set<Key> keys, boolean retry) {
+        List<BigKey> changed = new ArrayList<>(changedWhilePaused);
+        changed.removeIf(big -> {
+            Key key = new Key(big.key());
+            return big.database() == source.database()
+                    && keys.contains(key)
+                    && (retry || !source.bigKeys().isPending(key));
+        });
+        if (retry) {
+            source.bigKeys().pending().stream()
+                    .filter(big -> keys.contains(new Key(big.key())))
+                    .forEach(changed::add);
+        }
+        changedWhilePaused = List.copyOf(changed);
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.clockwise.mover.server.CopyConnection;
 import dev.clockwise.mover.throttle.CopyTime;
 import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.mover.value.ChunkReader;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.reply.RespConversions;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,6 +57,29 @@ class BigKeyCopierTest extends TwoServers {
         assertThat(copier.dirtyBigKeys()).isEmpty();
         assertThat(copier.finish().join()).isTrue();
         assertEqualServers();
+    }
+
+    @Test
+    void aKeyThatChangedWhilePausedIsForgottenOnceItsCopySucceeds() throws IOException {
+        copier.copy().join();
+        repeatOnSource(10_000, "RPUSH late #");
+        repeatOnSource(10_000, "RPUSH other #");
+        assertThat(copier.finish().join()).isFalse();
+        List<BigKey> keys = copier.dirtyBigKeys();
+        Waits.until(() -> {
+            CompletableFuture<Void> copy = copier.copyBig(keys);
+            while (!copy.isDone()) {
+                run(atSource, "RPOPLPUSH late other; RPOPLPUSH other late");
+            }
+            copy.join();
+            return copier.changedWhilePaused().size() == 2;
+        });
+
+        copier.copyBig(keys.stream().filter(big -> big.name().equals("late")).toList())
+                .join();
+        assertThat(copier.changedWhilePaused()).extracting(BigKey::name).containsExactly("other");
+        copier.copyBig(keys).join();
+        assertThat(copier.changedWhilePaused()).isEmpty();
     }
 
     @ParameterizedTest
