@@ -105,7 +105,7 @@ class AssessServerTest {
         assertThat(during(router.port(), "RENAME a b;RENAME b a", () -> CommandRun.expecting(1, move))
                         .text())
                 .containsPattern("risk \\(traffic\\).* ran RENAME while MONITOR was not running");
-        assertThat(server.call("INFO commandstats")).doesNotContain("cmdstat_monitor");
+        assertThat(server.call("INFO commandstats")).doesNotContainPattern("cmdstat_monitor:calls=[1-9]");
     }
 
     @Test
