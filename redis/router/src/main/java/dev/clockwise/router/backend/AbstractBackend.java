@@ -66,8 +66,8 @@ public abstract class AbstractBackend implements Backend {
     }
 
     @Override
-    public boolean supports(CommandSpec spec) {
-        return spec.routingMode() != RoutingMode.REFUSED;
+    public String refusalOf(CommandSpec spec) {
+        return spec.routingMode() == RoutingMode.REFUSED ? spec.refusalError() : "";
     }
 
     @Override

@@ -28,8 +28,8 @@ public interface Backend {
     /** Returns the redirect policy for dedicated connections. On shared connections, the backend follows redirects itself. */
     RedirectPolicy redirects();
 
-    /** Returns whether clients may use a command. */
-    boolean supports(CommandSpec spec);
+    /** Returns the error if clients may not use a command, or an empty string. */
+    String refusalOf(CommandSpec spec);
 
     /** Returns whether a command must wait until all earlier commands of its client have their replies. */
     boolean requiresEmptyPipeline(CommandSpec spec);

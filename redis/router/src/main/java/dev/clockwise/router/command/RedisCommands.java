@@ -207,11 +207,6 @@ public final class RedisCommands {
             return "ERR command '" + spec.name()
                     + "' is refused: a search index covers only one node's keys; use a topology with one node";
         }
-        // With a rule, TS.ADD also writes a key that its request does not name.
-        if (spec.name().equals("ts.createrule") && loop.table().membership() != null) {
-            return "ERR command 'ts.createrule' is refused: neither a compaction rule nor its results would be"
-                    + " replicated; use nodes with Redis replicas instead of the topology's 'replicas'";
-        }
         if (spec.routingMode() == RoutingMode.EVERY
                 && spec.name().startsWith("slowlog|")
                 && !clientPolicy.slowlogUsers().contains(client.user())) {
@@ -219,7 +214,8 @@ public final class RedisCommands {
                     + " is not allowed to run SLOWLOG, which shows other clients' arguments: add the user to"
                     + " slowlogUsers in the server document, or run clockwise up --allow-slowlog";
         }
-        return backend.supports(spec) ? client.subscriptions().checkAllowed(spec) : spec.refusalError();
+        String refusal = backend.refusalOf(spec);
+        return refusal.isEmpty() ? client.subscriptions().checkAllowed(spec) : refusal;
     }
 
     /** Connects a client's session to the executor of this event loop. */

@@ -45,8 +45,8 @@ record NearCacheBackend(Backend delegate, NearCacheReader reader) implements Bac
     }
 
     @Override
-    public boolean supports(CommandSpec spec) {
-        return delegate.supports(spec);
+    public String refusalOf(CommandSpec spec) {
+        return delegate.refusalOf(spec);
     }
 
     @Override

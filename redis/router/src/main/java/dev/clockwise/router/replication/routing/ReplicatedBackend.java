@@ -61,8 +61,13 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     @Override
-    public boolean supports(CommandSpec spec) {
-        return super.supports(spec) || spec.name().equals("wait");
+    public String refusalOf(CommandSpec spec) {
+        // With a rule, TS.ADD also writes a key that its request does not name.
+        if (spec.name().equals("ts.createrule")) {
+            return "ERR command 'ts.createrule' is refused: neither a compaction rule nor its results would be"
+                    + " replicated; use nodes with Redis replicas instead of the topology's 'replicas'";
+        }
+        return spec.name().equals("wait") ? "" : super.refusalOf(spec);
     }
 
     @Override
