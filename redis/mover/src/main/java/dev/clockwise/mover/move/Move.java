@@ -190,7 +190,8 @@ final class Move implements Cutover.Copy {
     /** Runs the final copy, and writes the {@link CutoverRecord} concurrently to keep the hold short. */
     private CompletableFuture<Boolean> finishCopy(Revision holding) {
         List<Integer> databases = copier.databases();
-        CompletableFuture<Void> written = writeRecord(holding, databases);
+        boolean isWarmUp = holding.version() == startRevision.version(); // that record was written before the copy
+        CompletableFuture<Void> written = isWarmUp ? AsyncLoops.done() : writeRecord(holding, databases);
         CompletableFuture<Void> unflushed = AsyncLoops.concurrently(
                 initialInfo.entrySet(),
                 server -> CutoverRecord.requireSameFlushCount(server.getKey(), server.getValue()));
