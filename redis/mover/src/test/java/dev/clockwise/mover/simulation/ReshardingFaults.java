@@ -204,7 +204,7 @@ final class ReshardingFaults {
 
     /** A mover is suspended while another takes over, and then resumes without knowing that it was superseded. */
     void supersededMover() {
-        triggers.atStep(randomStep(Step.CLEAN, Step.COPY, Step.COPY), oldMover -> {
+        Consumer<SimulatedProcess> supersede = oldMover -> {
             faults.delayTopologyUpdates(oldMover, triggers.untilRoundEndOrTimeout());
             oldMover.suspendUntil(triggers.untilStep(Step.COMPARE));
             deployment.startMove(target);
@@ -214,7 +214,16 @@ final class ReshardingFaults {
                         faults.delayRequests(connection, triggers.untilStep(Step.SWITCH, Step.REMOVE));
                         workload.writeAll();
                     });
-        });
+        };
+        if (randomStep(Step.CLEAN, Step.COPY, Step.COPY) == Step.CLEAN) {
+            triggers.atStep(Step.CLEAN, supersede);
+        } else {
+            // The cutover record is the mover's last use of its old connections before it opens those for the copy.
+            triggers.beforeCommand(
+                    (connection, command) ->
+                            command.is("SCRIPT") && command.arg(2).startsWith("-- cutover"),
+                    connection -> supersede.accept(connection.process));
+        }
     }
 
     /** A mover dies during the hold. Alternatively, it dies earlier and clients delete the keys that it has copied. */

@@ -82,6 +82,8 @@ final class ReshardingRuleDisabler implements ProtocolInterceptor {
             case OBEY_FENCE -> reportLowestFence(server, command);
             case ABSENT_FENCE -> server.keyspace.exists(Fence.KEY) ? null : reportLowestFence(server, command);
             case RUN_ID -> command.is("INFO") ? session.execute(command).replace(server.runId(), server + "0") : null;
+            // As on Redis 7.4 and newer, the flush is not counted either. The renamed field keeps the reply's length.
+            case FLUSH_T -> command.is("INFO") ? session.execute(command).replace("cmdstat_", "ignored_") : null;
             case NAME_FIRST -> process.isMover() ? null : deferClientName(session, command);
             case OWN_VERSION -> process.isMover() ? useLatestVersion(session, command) : null;
             case SEAL_T_FIRST -> cleaning ? skipSeal(session, command) : null;
