@@ -3,28 +3,37 @@ package dev.clockwise;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.hash.Utf8;
-import dev.clockwise.placement.JumpRule;
-import dev.clockwise.placement.Listing;
+import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.RingRule;
+import dev.clockwise.placement.SlotsRule;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps keys to your own objects, such as connection pools, while members are added and removed.
  *
  * <pre>{@code
- * HashRing<DataSource> shards = HashRing.of(Map.of("db-1", first, "db-2", second));
+ * HashRing<DataSource> shards = HashRing.slots(Map.of("db-1", first, "db-2", second));
  * DataSource shard = shards.locate(userId);
- * shards.put("db-3", third);
+ * RingChange<DataSource> change = shards.previewPut("db-3", third);
+ * // copy the keys for which change.moves(key) is true, and then:
+ * shards.apply(change);
  * }</pre>
+ *
+ * <p>For new data, start with {@link #slots}, or with {@link #numbered(String, List)} if you only ever add or remove the
+ * last shard. Each factory has its own mapping, so keep the one that your data was written with.
  *
  * <p>A member is a {@link Node} and its value. Only the nodes and the rule determine a key's owner, so processes with
  * the same nodes agree, whatever the order of their changes. The ring neither moves your data nor closes its values.
+ * {@code put}, {@code remove} and {@code replaceAll} take effect at once, which suits a cache. For a store, preview the
+ * {@link RingChange}, copy the keys that move, and then {@link #apply} it.
  *
  * <p><b>Two rings make correlated choices for the same key.</b> To choose a database and then a table, give the second
  * ring a {@linkplain dev.clockwise.placement.NativeRule#withSalt salt}.
@@ -46,17 +55,46 @@ public final class HashRing<T> {
         this.snapshot = snapshot;
     }
 
-    /** Creates a {@linkplain Placement#ring(String...) default ring} from values by node id. The map may be empty. */
+    /**
+     * Creates a ring of 65,536 {@linkplain SlotsRule slots} from values by node id. Any member can be added, removed or
+     * weighted. The busiest of 10 members gets about 2% more keys than the average, and the busiest of 100 about 10%.
+     * For hundreds of members, pass {@link SlotsRule#ofBits} to {@link #of(PlacementRule, Map)}. The map may be empty.
+     */
+    public static <T> HashRing<T> slots(Map<String, ? extends T> members) {
+        return of(SlotsRule.NATIVE, members);
+    }
+
+    /**
+     * Creates a perfectly balanced {@linkplain JumpBackRule jumpback} ring of numbered shards. With the prefix
+     * {@code "db-"}, their ids are {@code db-0}, {@code db-1} and so on. To add a shard, put the next id.
+     *
+     * <p><b>A shard's index in the list determines its keys,</b> so never reorder the list. Removing any shard but the
+     * last also moves the keys of all later shards. Changes have no {@linkplain RingChange#hasRanges ranges}.
+     */
+    public static <T> HashRing<T> numbered(String idPrefix, List<? extends T> shards) {
+        return numbered(JumpBackRule.NATIVE, idPrefix, shards);
+    }
+
+    /** Like {@link #numbered(String, List)}, for example with a {@linkplain JumpBackRule#withSalt salt}. */
+    public static <T> HashRing<T> numbered(JumpBackRule rule, String idPrefix, List<? extends T> shards) {
+        Map<String, T> members = new HashMap<>();
+        shards.forEach(shard -> members.put(idPrefix + members.size(), shard));
+        return of(rule, members);
+    }
+
+    /**
+     * Creates a {@linkplain Placement#ring(String...) classic ring}, with 160 virtual nodes per member, from values by
+     * node id. The map may be empty. {@link #slots} is faster and better balanced.
+     */
     public static <T> HashRing<T> of(Map<String, ? extends T> members) {
         return of(RingRule.NATIVE, members);
     }
 
-    /** Like {@link #of(Map)}, but with another rule, such as {@link dev.clockwise.placement.SlotsRule#NATIVE}. */
+    /** Like {@link #of(Map)}, but with another rule. */
     public static <T> HashRing<T> of(PlacementRule rule, Map<String, ? extends T> members) {
         List<Node> nodes = members.keySet().stream().map(Node::of).toList();
-        requireOrderForJump(rule, nodes);
-        return new HashRing<>(
-                new RingSnapshot<T>(Placement.of(Topology.of(rule, nodes)), node -> members.get(node.id())));
+        Topology topology = ShardNumbers.complete(Topology.of(rule, nodes));
+        return new HashRing<>(new RingSnapshot<T>(Placement.of(topology), node -> members.get(node.id())));
     }
 
     /**
@@ -145,12 +183,38 @@ public final class HashRing<T> {
     }
 
     /**
+     * Returns a key's position, to store with the key in a signed 64-bit column. An index on that column finds the rows
+     * of a {@link MovedRange}. Changing the members never changes a position, but changing the key hash or salt does.
+     *
+     * @throws UnsupportedOperationException if the placement has no positions, or they exceed 64 bits. This applies
+     *     only to some dialects and custom rules
+     */
+    public long position(byte[] key) {
+        return snapshot.position(key);
+    }
+
+    /** Like {@link #position(byte[])}, for a string key. */
+    public long position(String key) {
+        return position(key.getBytes(UTF_8));
+    }
+
+    /** Like {@link #position(byte[])}, for a numeric key. */
+    public long position(long key) {
+        return position(Utf8.of(key).toArray());
+    }
+
+    /** Like {@link #position(byte[])}, for a UUID key. */
+    public long position(UUID key) {
+        return position(Utf8.of(key).toArray());
+    }
+
+    /**
      * Adds a member of weight 1, or replaces only the value of an existing member, which moves no keys.
      *
      * @return the previous value, or null if the member is new
      */
     public synchronized @Nullable T put(String id, T value) {
-        return put(existingOrNewNode(id), value);
+        return put(snapshot.existingOrNewNode(id), value);
     }
 
     /**
@@ -159,21 +223,18 @@ public final class HashRing<T> {
      * @return the previous value, or null if the member is new
      */
     public synchronized @Nullable T put(Node node, T value) {
-        Map<String, T> before = members();
-        Topology topology = placement().topology();
-        changeNodes(
-                before.containsKey(node.id()) ? topology.with(node) : topology.plus(node),
-                member -> member.id().equals(node.id()) ? value : before.get(member.id()));
-        return before.get(node.id());
+        T previous = members().get(node.id());
+        snapshot = snapshot.with(node, value);
+        return previous;
     }
 
     /** Removes a member and returns its value, which other threads may still be using, or null if the id is unknown. */
     public synchronized @Nullable T remove(String id) {
-        Map<String, T> before = members();
-        if (before.containsKey(id)) {
-            changeNodes(placement().topology().minus(id), member -> before.get(member.id()));
+        T previous = members().get(id);
+        if (previous != null) {
+            snapshot = snapshot.without(id);
         }
-        return before.get(id);
+        return previous;
     }
 
     /**
@@ -181,46 +242,62 @@ public final class HashRing<T> {
      * even if they were members earlier.
      */
     public synchronized void replaceAll(Map<String, ? extends T> members) {
-        Topology before = placement().topology();
-        List<Node> nodes =
-                members.keySet().stream().map(this::existingOrNewNode).toList();
-        changeNodes(
-                before.withRuleAndNodes(before.rule(), nodes).withEpoch(before.nextEpoch()),
-                node -> members.get(node.id()));
+        snapshot = snapshot.withMembers(members);
     }
 
     /** Replaces the rule and all members at once; see {@link #of(Topology, Function)}. */
     public synchronized void replaceAll(Topology topology, Function<Node, ? extends T> valueOf) {
-        snapshot = new RingSnapshot<T>(placement().changedTo(topology), valueOf::apply);
+        snapshot = snapshot.withTopology(topology, valueOf::apply);
     }
 
-    private Node existingOrNewNode(String id) {
-        return placement().topology().node(id).orElseGet(() -> Node.of(id));
+    /**
+     * Returns what {@link #put(String, Object)} would change, without changing the ring.
+     *
+     * @throws IllegalArgumentException from any preview, if an existing member would get a value that does not equal
+     *     its current one, or if no member has a positive weight before or after the change
+     */
+    public RingChange<T> previewPut(String id, T value) {
+        return preview(current -> current.with(current.existingOrNewNode(id), value));
     }
 
-    private void changeNodes(Topology after, Function<Node, @Nullable T> valueOf) {
-        Placement before = placement();
-        if (after.nodes().equals(before.nodes())) {
-            snapshot = new RingSnapshot<T>(before, valueOf);
-            return;
-        }
-        // A planner's result depends on the order of changes, so planning here could make processes disagree.
-        if (after.rule().isPlanned()) {
-            throw new IllegalArgumentException("the nodes of a " + after.rule().type() + " placement must be planned: "
-                    + "pass the result of Planner.plan to replaceAll(topology, valueOf); the ring is unchanged");
-        }
-        requireOrderForJump(after.rule(), after.nodes());
-        snapshot = new RingSnapshot<T>(before.changedTo(after), valueOf);
+    /** Like {@link #previewPut(String, Object)}, for {@link #put(Node, Object)}. This can also change a weight. */
+    public RingChange<T> previewPut(Node node, T value) {
+        return preview(current -> current.with(node, value));
     }
 
-    /** Without an order, jump sorts nodes by id, so adding n10 after n9 would move most keys. */
-    private static void requireOrderForJump(PlacementRule rule, List<Node> nodes) {
-        for (Node node : nodes) {
-            if (rule instanceof JumpRule && node.attribute(Listing.ORDER) == null) {
-                throw new IllegalArgumentException("node " + node.quotedId() + " needs an order in a jump placement: "
-                        + "number the nodes with Node.withAttribute(\"order\", …), or use another rule");
-            }
-        }
+    /**
+     * Like {@link #previewPut(String, Object)}, for {@link #remove}.
+     *
+     * @throws IllegalArgumentException if the id is unknown
+     */
+    public RingChange<T> previewRemove(String id) {
+        return preview(current -> current.without(id));
+    }
+
+    /** Like {@link #previewPut(String, Object)}, for {@link #replaceAll(Map)}. */
+    public RingChange<T> previewReplaceAll(Map<String, ? extends T> members) {
+        return preview(current -> current.withMembers(members));
+    }
+
+    /** Like {@link #previewPut(String, Object)}, for {@link #replaceAll(Topology, Function)}. */
+    public RingChange<T> previewReplaceAll(Topology topology, Function<Node, ? extends T> valueOf) {
+        return preview(current -> current.withTopology(topology, valueOf::apply));
+    }
+
+    private RingChange<T> preview(UnaryOperator<RingSnapshot<T>> change) {
+        RingSnapshot<T> current = snapshot;
+        return new RingChange<>(current, change.apply(current));
+    }
+
+    /**
+     * Adopts exactly the previewed change, atomically and in O(1). A thread that has already located a key may still use
+     * its old member.
+     *
+     * @throws IllegalStateException if the change was previewed on another ring, or if this ring's nodes, rule or
+     *     values have changed since the preview, even if they have changed back
+     */
+    public synchronized void apply(RingChange<T> change) {
+        snapshot = change.applyTo(snapshot);
     }
 
     /** Returns an immutable snapshot of the values by node id, in id order. */
@@ -228,7 +305,7 @@ public final class HashRing<T> {
         return snapshot.members();
     }
 
-    /** Returns the current placement, for example to preview a change with {@link Movement#of}. */
+    /** Returns the current placement, for example to compute its {@link Balance}. */
     public Placement placement() {
         return snapshot.placement();
     }

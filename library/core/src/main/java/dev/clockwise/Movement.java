@@ -4,6 +4,7 @@ import dev.clockwise.movement.CopySweep;
 import dev.clockwise.movement.ExactMovement;
 import dev.clockwise.movement.ExpectedMovement;
 import dev.clockwise.movement.ModuloPlacements;
+import dev.clockwise.movement.SignedRanges;
 import dev.clockwise.placement.Arcs;
 import dev.clockwise.placement.Partition;
 import java.util.Comparator;
@@ -339,15 +340,44 @@ public final class Movement {
     /**
      * Returns all arcs, moved or not, in position order. They are disjoint and cover the space. Adjacent arcs with the
      * same owners are merged, including across the wraparound. Empty for counted and expected movements, and for modulo
-     * and maglev.
+     * and maglev, <b>even if keys move</b>. To select the moving keys, use {@link #movedRanges}.
      */
     public List<Arc> arcs() {
         return arcs;
     }
 
-    /** Returns the arcs whose keys change owner. */
+    /**
+     * Returns the arcs whose keys change owner.
+     *
+     * @deprecated The list is empty if the placements have no arcs, although keys move. Its positions are unsigned and
+     *     can wrap around. Use {@link #movedRanges}.
+     */
+    @Deprecated(since = "1.4.0")
     public List<Arc> movedArcs() {
         return arcs().stream().filter(Arc::isMoved).toList();
+    }
+
+    /**
+     * Returns whether {@link #movedRanges} is available. That requires rings, slots or slot tables with the same key
+     * hash of at most 64 bits, no {@link Sharding}, and no {@linkplain #withRenamed renamed} nodes. Jump, jumpback,
+     * rendezvous, maglev and modulo scatter the moving keys over all positions.
+     */
+    public boolean hasRanges() {
+        return newIds.isEmpty() && SignedRanges.findObstacle(before, after).isEmpty();
+    }
+
+    /**
+     * Returns disjoint ranges in ascending order. A key moves if and only if one of them contains its
+     * {@linkplain dev.clockwise.hash.PositionHash#positionAsLong position}, read as a signed number.
+     *
+     * @throws UnsupportedOperationException unless the movement {@linkplain #hasRanges has ranges}
+     */
+    public List<MovedRange<Node>> movedRanges() {
+        if (!newIds.isEmpty()) {
+            throw new UnsupportedOperationException(
+                    "a movement with renamed nodes has no ranges: call movedRanges before withRenamed");
+        }
+        return SignedRanges.between(before, after);
     }
 
     /**

@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One state of a {@link HashRing}: a placement and the value of each of its nodes. Immutable and thread-safe. */
+/**
+ * One state of a {@link HashRing}: a placement and the value of each of its nodes. A change that alters nothing returns
+ * the same instance, so identity tells whether a ring has changed. Immutable and thread-safe.
+ */
 final class RingSnapshot<T> {
 
     private final Placement placement;
@@ -53,6 +56,63 @@ final class RingSnapshot<T> {
         return members;
     }
 
+    boolean hasOwners() {
+        return activeValues.length > 0;
+    }
+
+    Node existingOrNewNode(String id) {
+        return placement.topology().node(id).orElseGet(() -> Node.of(id));
+    }
+
+    RingSnapshot<T> with(Node node, T value) {
+        Topology topology = placement.topology();
+        return withNodes(
+                members.containsKey(node.id()) ? topology.with(node) : topology.plus(node),
+                member -> member.id().equals(node.id()) ? value : members.get(member.id()));
+    }
+
+    RingSnapshot<T> without(String id) {
+        return withNodes(placement.topology().minus(id), member -> members.get(member.id()));
+    }
+
+    RingSnapshot<T> withMembers(Map<String, ? extends T> values) {
+        Topology topology = placement.topology();
+        List<Node> nodes = values.keySet().stream().map(this::existingOrNewNode).toList();
+        return withNodes(
+                topology.withRuleAndNodes(topology.rule(), nodes).withEpoch(topology.nextEpoch()),
+                node -> values.get(node.id()));
+    }
+
+    private RingSnapshot<T> withNodes(Topology changed, Function<Node, @Nullable T> valueOf) {
+        if (changed.nodes().equals(placement.nodes())) {
+            return withTopology(placement.topology(), valueOf);
+        }
+        // A planner's result depends on the order of changes, so planning here could make processes disagree.
+        if (changed.rule().isPlanned()) {
+            throw new IllegalArgumentException("the nodes of a " + changed.rule().type() + " placement must be planned: "
+                    + "pass the result of Planner.plan to replaceAll(topology, valueOf); the ring is unchanged");
+        }
+        return withTopology(ShardNumbers.complete(changed), valueOf);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal value may still be another resource, which lookups must return
+    RingSnapshot<T> withTopology(Topology topology, Function<Node, @Nullable T> valueOf) {
+        if (!topology.equals(placement.topology())) {
+            return new RingSnapshot<>(placement.changedTo(topology), valueOf);
+        }
+        RingSnapshot<T> next = new RingSnapshot<>(placement, valueOf);
+        return members.keySet().stream().allMatch(id -> members.get(id) == next.members.get(id)) ? this : next;
+    }
+
+    long position(byte[] key) {
+        if (!placement.hasPositions() || !keyHash.space().isNarrow()) {
+            throw new UnsupportedOperationException("keys have no 64-bit position in this "
+                    + placement.topology().rule().type()
+                    + " placement: find the moving keys with RingChange.moves");
+        }
+        return keyHash.positionAsLong(key, 0, key.length);
+    }
+
     /** Returns the value for the key in the first {@code length} bytes of an array. */
     @SuppressWarnings("unchecked") // the array contains only values of type T
     T owner(byte[] key, int length) {
@@ -70,7 +130,7 @@ final class RingSnapshot<T> {
         if (count < 1) {
             throw new IllegalArgumentException("count must be at least 1 (was " + count + ")");
         }
-        if (activeValues.length == 0) {
+        if (!hasOwners()) {
             throw noOwner();
         }
         return placement.owners(key, count).stream().map(this::valueOf).toList();
@@ -91,7 +151,7 @@ final class RingSnapshot<T> {
         return Optional.empty();
     }
 
-    private T valueOf(Node owner) {
+    T valueOf(Node owner) {
         T value = members.get(owner.id());
         if (value == null) {
             throw noOwner();

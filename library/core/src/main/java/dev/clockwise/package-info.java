@@ -3,6 +3,7 @@
  *
  * <ul>
  *   <li>A {@link dev.clockwise.HashRing} maps keys to your own objects while the nodes change.
+ *   <li>A {@link dev.clockwise.RingChange} previews a change of that ring, so that you can copy the keys that move.
  *   <li>{@link dev.clockwise.Partitions} divides numbered partitions evenly among workers, and an
  *       {@link dev.clockwise.Assignment} does so for named items.
  *   <li>A {@link dev.clockwise.Topology} is a set of {@linkplain dev.clockwise.Node nodes} with a placement rule.

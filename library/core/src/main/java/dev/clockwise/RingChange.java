@@ -1,0 +1,170 @@
+package dev.clockwise;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.clockwise.hash.Utf8;
+import dev.clockwise.movement.SignedRanges;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * A previewed change of a {@link HashRing}: which keys move, and between which members. Use it to copy your data before
+ * the ring {@linkplain HashRing#apply adopts} the change.
+ *
+ * <pre>{@code
+ * RingChange<DataSource> change = shards.previewPut("db-3", third);
+ * for (MovedRange<DataSource> range : change.movedRanges()) {
+ *     copyRows(range.source(), range.target(), range.from(), range.to());
+ * }
+ * shards.apply(change);
+ * }</pre>
+ *
+ * <p><b>A copy misses the writes that arrive after it.</b> Either stop the writes until the change is applied, or also
+ * send each write of a key that {@linkplain #moves(String) moves} to its {@linkplain #target(String) target}.
+ *
+ * <p>A change describes only owners, not replicas. Its answers stay the same whatever happens to the ring, so it can
+ * also guide the removal of the old copies. Immutable and thread-safe.
+ *
+ * @param <T> the type of the ring's values
+ */
+public final class RingChange<T> {
+
+    private final RingSnapshot<T> before;
+    private final RingSnapshot<T> after;
+
+    RingChange(RingSnapshot<T> before, RingSnapshot<T> after) {
+        if (!before.hasOwners() || !after.hasOwners()) {
+            throw new IllegalArgumentException("cannot preview a change with no member of positive weight "
+                    + (before.hasOwners() ? "after it, because the keys would have no target: keep a member"
+                            : "before it, because there are no keys to move: use put or replaceAll"));
+        }
+        // Either guess can lose data: a new store would stay empty, or the keys of the same store would be deleted.
+        before.members().forEach((id, value) -> {
+            if (!value.equals(after.members().getOrDefault(id, value))) {
+                throw new IllegalArgumentException("cannot preview a new value for member " + Node.quoted(id)
+                        + ", because it is unknown whether that value has the member's keys: "
+                        + "if it does, use put; otherwise, add it under a new id");
+            }
+        });
+        this.before = before;
+        this.after = after;
+    }
+
+    /** Returns whether the change gives a key to another member. */
+    public boolean moves(byte[] key) {
+        return !before().owner(key).id().equals(after().owner(key).id());
+    }
+
+    /** Like {@link #moves(byte[])}, for a string key. */
+    public boolean moves(String key) {
+        return moves(key.getBytes(UTF_8));
+    }
+
+    /** Like {@link #moves(byte[])}, for a numeric key. */
+    public boolean moves(long key) {
+        return moves(Utf8.of(key).toArray());
+    }
+
+    /** Like {@link #moves(byte[])}, for a UUID key. */
+    public boolean moves(UUID key) {
+        return moves(Utf8.of(key).toArray());
+    }
+
+    /** Returns the value of a key's owner before the change, whether or not the key moves. */
+    public T source(byte[] key) {
+        return before.owner(key, key.length);
+    }
+
+    /** Like {@link #source(byte[])}, for a string key. */
+    public T source(String key) {
+        return source(key.getBytes(UTF_8));
+    }
+
+    /** Like {@link #source(byte[])}, for a numeric key. */
+    public T source(long key) {
+        return source(Utf8.of(key).toArray());
+    }
+
+    /** Like {@link #source(byte[])}, for a UUID key. */
+    public T source(UUID key) {
+        return source(Utf8.of(key).toArray());
+    }
+
+    /** Returns the value of a key's owner after the change, whether or not the key moves. */
+    public T target(byte[] key) {
+        return after.owner(key, key.length);
+    }
+
+    /** Like {@link #target(byte[])}, for a string key. */
+    public T target(String key) {
+        return target(key.getBytes(UTF_8));
+    }
+
+    /** Like {@link #target(byte[])}, for a numeric key. */
+    public T target(long key) {
+        return target(Utf8.of(key).toArray());
+    }
+
+    /** Like {@link #target(byte[])}, for a UUID key. */
+    public T target(UUID key) {
+        return target(Utf8.of(key).toArray());
+    }
+
+    /** Returns whether {@link #movedRanges} is available; see {@link Movement#hasRanges}. */
+    public boolean hasRanges() {
+        return SignedRanges.findObstacle(before(), after()).isEmpty();
+    }
+
+    /**
+     * Returns disjoint ranges in ascending order. A key moves if and only if one of them contains its
+     * {@linkplain HashRing#position(String) position}. Each call takes time linear in the number of slots or points.
+     *
+     * @throws UnsupportedOperationException unless the change {@linkplain #hasRanges has ranges}. In that case, scan
+     *     the keys and call {@link #moves(String)}
+     */
+    public List<MovedRange<T>> movedRanges() {
+        return SignedRanges.between(before(), after()).stream()
+                .map(range -> new MovedRange<>(
+                        range.from(), range.to(), before.valueOf(range.source()), after.valueOf(range.target())))
+                .toList();
+    }
+
+    /** Returns the placement before the change, which gives a key's old {@link Node}. */
+    public Placement before() {
+        return before.placement();
+    }
+
+    /** Returns the placement after the change. {@link Movement#of} computes the share of keys that move. */
+    public Placement after() {
+        return after.placement();
+    }
+
+    /** Returns the values by node id before the change, in id order. */
+    public Map<String, T> membersBefore() {
+        return before.members();
+    }
+
+    /** Returns the values by node id after the change, in id order. */
+    public Map<String, T> membersAfter() {
+        return after.members();
+    }
+
+    /** Returns the state that follows {@code current}, which must be the very state that was previewed. */
+    @SuppressWarnings("ReferenceEquality") // a ring that changed and changed back has sent writes elsewhere
+    RingSnapshot<T> applyTo(RingSnapshot<T> current) {
+        if (current != before) {
+            throw new IllegalStateException(
+                    current == after
+                            ? "this change has already been applied; the ring is unchanged"
+                            : "the ring has changed since the preview, or is another ring: "
+                                    + "preview the change again, and repeat the copy; the ring is unchanged");
+        }
+        return after;
+    }
+
+    @Override
+    public String toString() {
+        return "RingChange" + before().nodes() + " → " + after().nodes();
+    }
+}

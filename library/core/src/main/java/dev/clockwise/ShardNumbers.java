@@ -1,0 +1,51 @@
+package dev.clockwise;
+
+import dev.clockwise.placement.JumpBackRule;
+import dev.clockwise.placement.JumpRule;
+import dev.clockwise.placement.Listing;
+import java.util.List;
+
+/**
+ * Gives the members of a jump or jumpback {@link HashRing} their order. The order never depends on the sequence of
+ * changes, so that processes with the same members agree.
+ */
+final class ShardNumbers {
+
+    private ShardNumbers() {}
+
+    /**
+     * Returns the topology with an order for each node, if its rule needs one. A missing order is the number at the end
+     * of the node's id.
+     *
+     * @throws IllegalArgumentException if an order is missing, unless the ids and orders count from 0 without a gap
+     */
+    static Topology complete(Topology topology) {
+        if (!(topology.rule() instanceof JumpRule || topology.rule() instanceof JumpBackRule)) {
+            return topology;
+        }
+        Node unnumbered = topology.nodes().stream()
+                .filter(node -> node.attribute(Listing.ORDER) == null)
+                .findFirst()
+                .orElse(null);
+        if (unnumbered == null) {
+            return topology;
+        }
+        Topology numbered = Listing.numbered(topology);
+        List<Node> listed = Listing.of(numbered);
+        String firstId = listed.get(0).id();
+        String prefix = firstId.substring(0, firstId.length() - 1);
+        for (int i = 0; i < listed.size(); i++) {
+            Node node = listed.get(i);
+            if (!node.id().equals(prefix + i) || !Integer.toString(i).equals(node.attribute(Listing.ORDER))) {
+                throw new RefusedNodeException(
+                        unnumbered,
+                        Listing.ORDER,
+                        "node " + unnumbered.quotedId() + " needs an order in a "
+                                + topology.rule().type()
+                                + " placement: use ids that count from 0 without a gap, such as db-0 and db-1, or "
+                                + "number the nodes with Node.withAttribute(\"order\", …); nothing was built");
+            }
+        }
+        return numbered;
+    }
+}
