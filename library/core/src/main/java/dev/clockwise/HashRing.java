@@ -300,7 +300,7 @@ public final class HashRing<T> {
         snapshot = change.applyTo(snapshot);
     }
 
-    /** Returns an immutable snapshot of the values by node id, in id order. */
+    /** Returns an immutable snapshot of the values by node id, in id order. It is one instance until the next change. */
     public Map<String, T> members() {
         return snapshot.members();
     }

@@ -215,7 +215,7 @@ class ArchitectureTest {
     void publicTypesAreImmutable() {
         for (JavaClass type : CORE) {
             boolean mutable = type.getSimpleName()
-                    .matches("Builder|BoundedLoad|HashRing|Key(Balance|Movement)|Tally|Fields|Utf8|DirectBytes");
+                    .matches("Builder|Bounded(Load|Ring)|HashRing|Key(Balance|Movement)|Tally|Fields|Utf8|DirectBytes");
             if (type.getModifiers().contains(JavaModifier.PUBLIC) && !mutable) {
                 assertThat(type.getFields().stream()
                                 .filter(field -> !field.getModifiers().contains(JavaModifier.FINAL))

@@ -8,6 +8,7 @@ import dev.clockwise.contract.HashRingContract;
 import dev.clockwise.contract.IdentityContract;
 import dev.clockwise.contract.MinimalMovementContract;
 import dev.clockwise.contract.ReplicaContract;
+import dev.clockwise.contract.RingChangeContract;
 import dev.clockwise.contract.SnapshotContract;
 import dev.clockwise.contract.TieContract;
 import dev.clockwise.contract.TotalityContract;
@@ -28,4 +29,5 @@ public abstract class PlacementContract
                 SnapshotContract,
                 FootprintContract,
                 HashRingContract,
+                RingChangeContract,
                 ExplanationContract {}

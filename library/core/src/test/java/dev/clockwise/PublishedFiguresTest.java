@@ -137,8 +137,8 @@ class PublishedFiguresTest {
                         assertThat(flow.from().id() + flow.to().id()).isEqualTo("CD");
                         assertThat(flow.share().toPercent(9)).isEqualTo("15.000000000 %");
                     });
-            assertThat(Movement.between(clockFace, ringWithD).movedArcs())
-                    .containsExactly(new Arc(Position.of(46), Position.of(60), nodeAt("C", 78), nodeAt("D", 60)));
+            assertThat(Movement.between(clockFace, ringWithD).movedRanges())
+                    .containsExactly(new MovedRange<>(46, 60, nodeAt("C", 78), nodeAt("D", 60)));
         }
 
         @Test

@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  * that value. The total load includes acquisitions in progress. Releasing does not rebalance, so a node can end up
  * above its capacity; it then receives no new keys until it is below again.
  *
+ * <p>At light load, that capacity is only 1 or 2, so many keys leave their owner. A {@linkplain #of(Placement, Number,
+ * int) minimum capacity} prevents this. To follow the members and values of a {@code HashRing}, use {@link BoundedRing}.
+ *
  * <pre>{@code
  * BoundedLoad load = BoundedLoad.of(placement, 1.25);
  * Node node = load.acquire("user:42");
@@ -50,19 +53,22 @@ public final class BoundedLoad {
 
         /** Tries to acquire a node with the capacity that it would have if all weights summed to the given one. */
         boolean tryAcquire(Node node, long total, BigDecimal factor, BigDecimal totalWeight) {
-            AtomicLong count = Objects.requireNonNull(counters.get(node.id())).count();
-            return LoadCounter.of(node, factor, totalWeight, count).tryAcquire(total);
+            LoadCounter counter = Objects.requireNonNull(counters.get(node.id()));
+            return LoadCounter.of(node, factor, totalWeight, counter.minCapacity(), counter.count())
+                    .tryAcquire(total);
         }
     }
 
     // The total is incremented before a node's load and decremented after it. Since the capacities sum to at least the
     // total, some node always has spare capacity.
     private final BigDecimal factor;
+    private final int minCapacity;
     private final AtomicLong total = new AtomicLong();
     private volatile Snapshot current;
 
-    private BoundedLoad(Placement placement, BigDecimal factor) {
+    private BoundedLoad(Placement placement, BigDecimal factor, int minCapacity) {
         this.factor = factor;
+        this.minCapacity = minCapacity;
         this.current = new Snapshot(placement, Map.of());
         update(placement);
     }
@@ -74,6 +80,34 @@ public final class BoundedLoad {
      * @throws IllegalArgumentException if the factor is out of range
      */
     public static BoundedLoad of(Placement placement, BigDecimal factor) {
+        return new BoundedLoad(placement, normalizeFactor(factor), 0);
+    }
+
+    /** Creates an instance from a factor such as {@code 1.25}; see {@link #of(Placement, BigDecimal)}. */
+    public static BoundedLoad of(Placement placement, Number factor) {
+        return of(placement, factor, 0);
+    }
+
+    /** Creates an instance from a decimal factor such as {@code "1.25"}; see {@link #of(Placement, BigDecimal)}. */
+    public static BoundedLoad of(Placement placement, String factor) {
+        return of(placement, parseFactor(factor));
+    }
+
+    /**
+     * Like {@link #of(Placement, Number)}, but a key stays with its owner while that node's load is below
+     * {@code minCapacity}, whatever the total load and the node's weight.
+     *
+     * @throws IllegalArgumentException if the factor is out of range, or the minimum capacity is negative
+     */
+    public static BoundedLoad of(Placement placement, Number factor, int minCapacity) {
+        if (minCapacity < 0) {
+            throw new IllegalArgumentException("minimum capacity must be 0 or more (was " + minCapacity
+                    + "): pass 0 for no minimum; nothing was built");
+        }
+        return new BoundedLoad(placement, normalizeFactor(parseFactor(factor.toString())), minCapacity);
+    }
+
+    private static BigDecimal normalizeFactor(BigDecimal factor) {
         if (factor.compareTo(BigDecimal.ONE) < 0) {
             throw new IllegalArgumentException("load factor must be at least 1 (was " + factor
                     + "): with a lower factor the nodes' capacities cannot cover the total load; nothing was built");
@@ -83,24 +117,16 @@ public final class BoundedLoad {
                     + "): use the placement directly if loads need no bound; nothing was built");
         }
         BigDecimal normalized = factor.stripTrailingZeros();
-        return new BoundedLoad(placement, normalized.scale() < 0 ? normalized.setScale(0) : normalized);
+        return normalized.scale() < 0 ? normalized.setScale(0) : normalized;
     }
 
-    /** Creates an instance from a factor such as {@code 1.25}; see {@link #of(Placement, BigDecimal)}. */
-    public static BoundedLoad of(Placement placement, Number factor) {
-        return of(placement, factor.toString());
-    }
-
-    /** Creates an instance from a decimal factor such as {@code "1.25"}; see {@link #of(Placement, BigDecimal)}. */
-    public static BoundedLoad of(Placement placement, String factor) {
-        BigDecimal number;
+    private static BigDecimal parseFactor(String factor) {
         try {
-            number = new BigDecimal(factor);
+            return new BigDecimal(factor);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
                     "load factor must be a decimal number such as 1.25 (was \"" + factor + "\"); nothing was built", e);
         }
-        return of(placement, number);
     }
 
     /**
@@ -259,11 +285,10 @@ public final class BoundedLoad {
                 next.topology().nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
         for (Node node : next.topology().nodes()) {
             LoadCounter existing = removed.remove(node.id());
-            counters.put(
-                    node.id(),
-                    LoadCounter.of(node, factor, totalWeight, existing == null ? new AtomicLong() : existing.count()));
+            AtomicLong count = existing == null ? new AtomicLong() : existing.count();
+            counters.put(node.id(), LoadCounter.of(node, factor, totalWeight, minCapacity, count));
         }
-        removed.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, counter.count())));
+        removed.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, 0, counter.count())));
         current = new Snapshot(next, counters);
         removed.values().forEach(LoadCounter::retireIfIdle);
     }

@@ -57,7 +57,7 @@ class ArcListTest {
         Placement ring = ring(nodeAt("A", 12, 50));
         assertThat(describeArcs(Movement.between(ring, ring).arcs())).containsExactly("0-99 AA");
         Placement emptyRing = ring();
-        assertThat(Movement.between(emptyRing, ring).movedArcs())
+        assertThat(Movement.between(emptyRing, ring).arcs())
                 .containsExactly(new Arc(Position.of(0), Position.of(99), Node.NONE, nodeAt("A", 12, 50)));
     }
 

@@ -6,6 +6,7 @@ import dev.clockwise.Arc;
 import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Method;
+import dev.clockwise.MovedRange;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -19,6 +20,8 @@ import dev.clockwise.testkit.Property;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +95,7 @@ class ExhaustiveMovementTest {
         assertBalance(world, after);
         if (!movement.arcs().isEmpty()) {
             assertArcs(world, movement, before, after);
+            assertRanges(world, movement, before, after);
         }
         assertBaseline(world, movement);
     }
@@ -105,6 +109,7 @@ class ExhaustiveMovementTest {
     }
 
     /** Every position lies in exactly one arc, which names its owners. */
+    @SuppressWarnings("deprecation") // movedArcs must keep working
     private static void assertArcs(SmallWorld world, Movement movement, Side before, Side after) {
         int[] arcsPerPosition = new int[world.size()];
         for (Arc arc : movement.arcs()) {
@@ -123,6 +128,19 @@ class ExhaustiveMovementTest {
         assertThat(arcsPerPosition).containsOnly(1);
         assertThat(movement.movedArcs())
                 .isEqualTo(movement.arcs().stream().filter(Arc::isMoved).toList());
+    }
+
+    /** The ranges contain each moving position once, with its owners, and no other position. */
+    private static void assertRanges(SmallWorld world, Movement movement, Side before, Side after) {
+        List<MovedRange<Node>> moving = IntStream.range(0, world.size())
+                .mapToObj(i -> new MovedRange<>(i, i, before.owners().get(i), after.owners().get(i)))
+                .filter(range -> !range.source().id().equals(range.target().id()))
+                .toList();
+        assertThat(movement.movedRanges().stream()
+                        .flatMap(range -> LongStream.rangeClosed(range.from(), range.to())
+                                .mapToObj(i -> new MovedRange<>(i, i, range.source(), range.target())))
+                        .toList())
+                .isEqualTo(moving);
     }
 
     /** Renames the nodes that only one side uses so that they sort last, unless the placement is modulo. */

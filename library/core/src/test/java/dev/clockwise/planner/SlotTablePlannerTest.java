@@ -188,10 +188,10 @@ class SlotTablePlannerTest {
                 .count();
         assertThat(moved).isEqualTo(minimumMoves);
         Movement movement = Movement.between(oldPlacement, newPlacement);
-        long slotsInMovedArcs = movement.movedArcs().stream()
-                .mapToLong(arc -> Math.floorMod(arc.to().low() - arc.from().low(), (long) slots) + 1)
+        long slotsInMovedRanges = movement.movedRanges().stream()
+                .mapToLong(range -> range.to() - range.from() + 1)
                 .sum();
-        assertThat(slotsInMovedArcs).isEqualTo(moved);
+        assertThat(slotsInMovedRanges).isEqualTo(moved);
         if (Integer.bitCount(slots) == 1) {
             assertThat(movement.moved()).isEqualTo(Share.of(moved, slots));
         }

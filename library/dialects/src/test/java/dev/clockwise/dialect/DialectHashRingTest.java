@@ -3,9 +3,14 @@ package dev.clockwise.dialect;
 import dev.clockwise.HashRing;
 import dev.clockwise.Node;
 import dev.clockwise.contract.HashRingContract;
+import dev.clockwise.contract.RingChangeContract;
+import dev.clockwise.testkit.Property;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("long")
@@ -14,10 +19,21 @@ class DialectHashRingTest {
     /** Listing every node in preference order takes seconds above this size. */
     private static final int MAX_SMALL_NODES = 1000;
 
+    private static final int MAX_PREVIEWED_NODES = 20;
+
     static Stream<Recorded> smallRecordings() {
         return RecordedOwnersTest.cases()
                 .filter(recorded ->
                         !recorded.nodes().isEmpty() && recorded.nodes().size() <= MAX_SMALL_NODES);
+    }
+
+    /** Pairs each recording with the next one, which usually has the same dialect and other nodes. */
+    static Stream<Arguments> consecutiveRecordings() {
+        List<Recorded> recordings = smallRecordings()
+                .filter(recorded -> recorded.nodes().size() <= MAX_PREVIEWED_NODES)
+                .toList();
+        return IntStream.range(1, recordings.size())
+                .mapToObj(i -> Arguments.of(recordings.get(i - 1), recordings.get(i)));
     }
 
     static Stream<Recorded> largeRecordings() {
@@ -38,5 +54,14 @@ class DialectHashRingTest {
         for (int i = 0; i < 5; i++) {
             HashRingContract.assertAgreement(ring, "key:" + i);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("consecutiveRecordings")
+    void previewAgreesWithBothRings(Recorded before, Recorded after) {
+        Property.check(
+                "a preview agrees with both rings",
+                1,
+                random -> RingChangeContract.assertPreview(random, before.topology(), after.topology()));
     }
 }
