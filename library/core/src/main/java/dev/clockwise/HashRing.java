@@ -118,7 +118,7 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(byte[])}, for the UTF-8 bytes of a string. */
     public T locate(String key) {
-        return locate(key.getBytes(UTF_8));
+        return snapshot.owner(key);
     }
 
     /** Like {@link #locate(String)}, for the decimal text of a number. A {@code char} counts as a number. */

@@ -48,7 +48,7 @@ public interface Placement {
 
     /**
      * Builds the default ring (version 1) with nodes of weight 1, using 160 points per node and XXH3-64. Lookups are
-     * O(1), and each point uses at most 35 bytes. See Karger et al., STOC 1997, DOI 10.1145/258533.258660.
+     * O(1), and each point uses about 34 bytes. See Karger et al., STOC 1997, DOI 10.1145/258533.258660.
      */
     static Placement ring(String... ids) {
         return ring(Arrays.stream(ids).map(Node::of).toArray(Node[]::new));

@@ -36,7 +36,8 @@ public final class RingChange<T> {
     RingChange(RingSnapshot<T> before, RingSnapshot<T> after) {
         if (!before.hasOwners() || !after.hasOwners()) {
             throw new IllegalArgumentException("cannot preview a change with no member of positive weight "
-                    + (before.hasOwners() ? "after it, because the keys would have no target: keep a member"
+                    + (before.hasOwners()
+                            ? "after it, because the keys would have no target: keep a member"
                             : "before it, because there are no keys to move: use put or replaceAll"));
         }
         // Either guess can lose data: a new store would stay empty, or the keys of the same store would be deleted.

@@ -1,5 +1,7 @@
 package dev.clockwise;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Ownership;
 import java.util.Collections;
@@ -29,7 +31,7 @@ final class RingSnapshot<T> {
     private final Object[] activeValues;
 
     RingSnapshot(Placement placement, Function<Node, @Nullable T> valueOf) {
-        Map<String, T> values = new LinkedHashMap<>();
+        Map<String, T> values = new LinkedHashMap<>(2 * placement.nodes().size());
         for (Node node : placement.nodes()) {
             values.put(
                     node.id(),
@@ -89,8 +91,9 @@ final class RingSnapshot<T> {
         }
         // A planner's result depends on the order of changes, so planning here could make processes disagree.
         if (changed.rule().isPlanned()) {
-            throw new IllegalArgumentException("the nodes of a " + changed.rule().type() + " placement must be planned: "
-                    + "pass the result of Planner.plan to replaceAll(topology, valueOf); the ring is unchanged");
+            throw new IllegalArgumentException(
+                    "the nodes of a " + changed.rule().type() + " placement must be planned: "
+                            + "pass the result of Planner.plan to replaceAll(topology, valueOf); the ring is unchanged");
         }
         return withTopology(ShardNumbers.complete(changed), valueOf);
     }
@@ -114,12 +117,25 @@ final class RingSnapshot<T> {
     }
 
     /** Returns the value for the key in the first {@code length} bytes of an array. */
-    @SuppressWarnings("unchecked") // the array contains only values of type T
     T owner(byte[] key, int length) {
-        if (ownership == null) {
-            return valueOf(placement.owner(key, 0, length));
+        return ownership == null
+                ? valueOf(placement.owner(key, 0, length))
+                : activeValue(ownership.ownerNumberAt(keyHash.positionAsLong(key, 0, length)));
+    }
+
+    T owner(String key) {
+        if (ownership != null) {
+            long position = keyHash.tryPositionAsLong(key);
+            if (position != 0) {
+                return activeValue(ownership.ownerNumberAt(position));
+            }
         }
-        int index = ownership.ownerNumberAt(keyHash.positionAsLong(key, 0, length));
+        byte[] bytes = key.getBytes(UTF_8);
+        return owner(bytes, bytes.length);
+    }
+
+    @SuppressWarnings("unchecked") // the array contains only values of type T
+    private T activeValue(int index) {
         if (index >= activeValues.length) {
             throw noOwner();
         }

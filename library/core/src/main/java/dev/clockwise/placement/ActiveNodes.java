@@ -81,6 +81,25 @@ final class ActiveNodes {
                 .toArray();
     }
 
+    /**
+     * Returns the index that each of another topology's active nodes has here, or {@link RingDelta#REMOVED} unless an
+     * equal node is here. Merges the two lists, which are both in id order.
+     */
+    int[] indexesOfUnchanged(List<Node> others) {
+        int[] indexes = new int[others.size()];
+        int index = 0;
+        for (int i = 0; i < indexes.length; i++) {
+            Node other = others.get(i);
+            while (index < count()
+                    && !nodes[index].equals(other)
+                    && Node.ID_ORDER.compare(nodes[index].id(), other.id()) < 0) {
+                index++;
+            }
+            indexes[i] = nodes[index].equals(other) ? index++ : RingDelta.REMOVED;
+        }
+        return indexes;
+    }
+
     /** Returns a preference list of up to {@code copies} nodes; see {@link #writePreferenceList}. */
     PreferenceList preferenceList(NodeOrder walk, int cell, int steps, int copies) {
         if (copies < 0) {

@@ -2,13 +2,14 @@ package dev.clockwise.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Space;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An index that finds the owner of a position, or its cell (range of positions with one owner), in a ring of at most
  * 2^64 positions.
  *
- * <p>Lookups are about O(1) for uniformly distributed points and O(log points) for clustered points. An owner is
- * represented by its node index, called its <em>code</em>. Immutable and thread-safe.
+ * <p>Lookups are about O(1) for uniformly distributed points and O(log points) for clustered points. A bucket
+ * represents an owner by its {@linkplain OwnerCodes code}. Immutable and thread-safe.
  */
 final class ArcIndex {
 
@@ -18,7 +19,7 @@ final class ArcIndex {
      *   buckets  | aa  | aa  | ab  | bb  |  ?  | db  | bb  | ba  | aa  | aa  | aa  | ac  | cc  |   5 per point
      *   blocks   | 0               | 1               | 4               | 5               | 5   |   1 per 6 points
      *
-     * Cells are stored as sorted start positions and owner codes. Buckets and blocks both divide the space evenly. A
+     * Cells are stored as sorted start positions and node indexes. Buckets and blocks both divide the space evenly. A
      * bucket is a 4-byte table entry, and a block stores the index of the first cell that overlaps it.
      *
      * A bucket with one owner stores that owner. A bucket with one ownership boundary stores both owners and the cut:
@@ -55,6 +56,7 @@ final class ArcIndex {
     private final int[] owners;
     private final int[] buckets;
     private final int[] blocks;
+    private final char[] nodesByCode;
 
     /** The number of leading zero bits common to all positions in the space. */
     private final int leadingZeros;
@@ -78,24 +80,66 @@ final class ArcIndex {
         cutMask = codeBits > MAX_CODE_BITS ? 0 : -1 >>> (2 * codeBits);
         writeBlocks(cellCount);
         if (codeBits > MAX_CODE_BITS) {
+            nodesByCode = new char[0];
             buckets[0] = NEEDS_SEARCH;
         } else {
+            // Without active nodes, index 0 represents Node.NONE.
+            nodesByCode =
+                    OwnerCodes.of(codeCount(nodeCount), Math.max(1, nodeCount)).nodesByCode();
             writeBuckets(cellCount);
         }
     }
 
-    /** Returns the memory used by buckets and blocks. */
+    private ArcIndex(ArcIndex previous, long[] starts, int[] owners, OwnerCodes codes, RingDelta delta) {
+        this.starts = starts;
+        this.owners = owners;
+        buckets = previous.buckets.clone();
+        blocks = new int[previous.blocks.length];
+        nodesByCode = codes.nodesByCode();
+        leadingZeros = previous.leadingZeros;
+        codeBits = previous.codeBits;
+        codeMask = previous.codeMask;
+        cutMask = previous.cutMask;
+        copyBlocks(previous.blocks, delta);
+        rewriteBucketsBefore(delta.addedStarts(), codes);
+        rewriteBucketsBefore(delta.removedStarts(), codes);
+        // The last cell wraps around, and so changes owner with the first.
+        rewriteBuckets(starts.length - 1, 0, buckets.length - 1, codes);
+    }
+
+    /**
+     * Returns the index of a changed ring, in which each array element is a cell, or null if its tables have another
+     * layout. Copies the tables, and recomputes only the buckets next to the changed points.
+     */
+    @Nullable
+    ArcIndex tryUpdate(long[] newStarts, int[] newOwners, int nodeCount, RingDelta delta) {
+        if (roundPointCount(newStarts.length - 1L) != roundPointCount(starts.length - 1L)
+                || codeBits(nodeCount) != codeBits
+                || codeBits > MAX_CODE_BITS) {
+            return null;
+        }
+        OwnerCodes codes = OwnerCodes.updated(nodesByCode, delta.keptIndexes(), nodeCount);
+        return new ArcIndex(this, newStarts, newOwners, codes, delta);
+    }
+
+    /** Returns the memory used by buckets, blocks and codes. */
     static long bytes(long pointCount, long nodeCount) {
         return Footprint.array(bucketCount(pointCount, nodeCount), Integer.BYTES)
-                + Footprint.array(blockCount(pointCount), Integer.BYTES);
+                + Footprint.array(blockCount(pointCount), Integer.BYTES)
+                + OwnerCodes.bytes(codeCount(nodeCount));
     }
 
     private static int bucketCount(long pointCount, long nodeCount) {
-        return codeBits(nodeCount) > MAX_CODE_BITS ? 1 : (int) Math.max(1, pointCount * 21 / 4);
+        return codeBits(nodeCount) > MAX_CODE_BITS ? 1 : (int) Math.max(1, roundPointCount(pointCount) * 21 / 4);
     }
 
     private static int blockCount(long pointCount) {
-        return (int) Math.max(1, pointCount / 6) + 1;
+        return (int) Math.max(1, roundPointCount(pointCount) / 6) + 1;
+    }
+
+    /** Rounds down to five significant bits, so that most changes of a large ring keep the size of the tables. */
+    private static long roundPointCount(long pointCount) {
+        return pointCount & -Math.max(1, Long.highestOneBit(pointCount) >> 4);
     }
 
     /** Returns the number of bits per owner code, keeping the all-ones value free to mean "search". */
@@ -103,10 +147,14 @@ final class ArcIndex {
         return Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, nodeCount));
     }
 
-    /** Returns the code of a position's owner. */
+    private static int codeCount(long nodeCount) {
+        return codeBits(nodeCount) > MAX_CODE_BITS ? 0 : (1 << codeBits(nodeCount)) - 1;
+    }
+
+    /** Returns the node index of a position's owner. */
     int ownerAt(long position) {
-        int owner = lookUpBucket(upperBits(position));
-        return owner == codeMask ? owners[cellAt(position)] : owner;
+        int code = lookUpBucket(upperBits(position));
+        return code < nodesByCode.length ? nodesByCode[code] : owners[cellAt(position)];
     }
 
     /** Returns the owner's code from the bucket table, or all ones if a search is needed. */
@@ -174,7 +222,7 @@ final class ArcIndex {
         }
     }
 
-    /** Avoids a fill per cell, whose unpredictable length would take most of the time of a ring update. */
+    /** Uses the node indexes as codes. Avoids a fill per cell, whose unpredictable length would take most of the time. */
     private void writeBuckets(int cellCount) {
         // Record the changes of owner as differences. Their running sum is the owner at the end of each bucket.
         for (int cell = 1; cell < cellCount; cell++) {
@@ -195,6 +243,56 @@ final class ArcIndex {
                 buckets[bucket] = splitBucket(owners[cell - 1], owners[cell], upper) | searchIfRepeated;
                 previous = bucket;
             }
+        }
+    }
+
+    /** Copies the blocks, adjusting each for the cells that were added or removed before it. */
+    private void copyBlocks(int[] previous, RingDelta delta) {
+        for (long start : delta.addedStarts()) {
+            blocks[block(upperBits(start)) + 1]++;
+        }
+        for (long start : delta.removedStarts()) {
+            blocks[block(upperBits(start)) + 1]--;
+        }
+        int addedCells = 0;
+        for (int block = 0; block < blocks.length; block++) {
+            addedCells += blocks[block];
+            blocks[block] = previous[block] + addedCells;
+        }
+    }
+
+    /** Recomputes the buckets of the arc that ends, or used to end, just before each of the ascending starts. */
+    private void rewriteBucketsBefore(long[] changedStarts, OwnerCodes codes) {
+        int nextBucket = 0;
+        for (long start : changedStarts) {
+            int lastBucket = bucket(upperBits(start));
+            rewriteBuckets(cellAt(start - 1), nextBucket, lastBucket, codes);
+            nextBucket = lastBucket + 1;
+        }
+    }
+
+    /** Recomputes the buckets from the start of a cell, but not before {@code minBucket}, up to {@code lastBucket}. */
+    private void rewriteBuckets(int firstCell, int minBucket, int lastBucket, OwnerCodes codes) {
+        int firstBucket = Math.max(minBucket, bucket(upperBits(starts[firstCell])));
+        int cell = firstCell;
+        while (cell > 0 && bucket(upperBits(starts[cell])) >= firstBucket) {
+            cell--;
+        }
+        for (int bucket = firstBucket; bucket <= lastBucket; bucket++) {
+            int code = codes.codeOf(owners[cell]);
+            int entry = singleOwnerBucket(code);
+            int boundaries = 0;
+            while (cell + 1 < starts.length && bucket(upperBits(starts[cell + 1])) <= bucket) {
+                long upper = upperBits(starts[++cell]);
+                int nextCode = codes.codeOf(owners[cell]);
+                if (bucket(upper) < bucket) {
+                    entry = singleOwnerBucket(nextCode);
+                } else if (nextCode != code) {
+                    entry = boundaries++ == 0 ? splitBucket(code, nextCode, upper) : NEEDS_SEARCH;
+                }
+                code = nextCode;
+            }
+            buckets[bucket] = entry;
         }
     }
 }

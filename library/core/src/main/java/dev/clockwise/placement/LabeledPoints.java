@@ -76,6 +76,8 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
         private final LabelTemplate.Speller formatter;
         private final PointCount.Totals totals;
         private final Map<BigDecimal, Long> counts = new HashMap<>();
+        private final boolean canRejectNode = label.canRejectNode();
+        private final boolean isNumbered = label.isNumbered();
 
         LabelPointGenerator(LabelTemplate.Speller formatter, PointCount.Totals totals) {
             this.formatter = formatter;
@@ -85,10 +87,10 @@ record LabeledPoints(PositionHash hash, int perLabel, LabelTemplate label, int p
         @Override
         public long count(Node node) {
             long points = counts.computeIfAbsent(node.weight(), weight -> count.of(totals, weight));
-            if (label.canRejectNode()) {
+            if (canRejectNode) {
                 LabelWriter unused = formatter.writer(node, 1); // throws if the node lacks a required attribute
             }
-            if (points > perLabel && !label.isNumbered()) {
+            if (points > perLabel && !isNumbered) {
                 throw new RefusedNodeException(
                         node,
                         RefusedNodeException.WEIGHT,

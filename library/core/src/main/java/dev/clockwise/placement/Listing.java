@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Orders nodes as in another system's server list, for rules whose placement depends on that order. The order comes
@@ -24,7 +23,7 @@ public final class Listing {
 
     private static final int UNORDERED = Integer.MAX_VALUE;
 
-    private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
+    private static final int MAX_DIGITS = 10;
 
     /** A node with its parsed order, so that sorting parses it only once. */
     private record OrderedNode(int order, Node node) {}
@@ -130,7 +129,7 @@ public final class Listing {
         if (order == null) {
             return UNORDERED;
         }
-        int parsed = NUMBER.matcher(order).matches() ? (int) Math.min(Long.parseLong(order), UNORDERED) : UNORDERED;
+        int parsed = isNumber(order) ? (int) Math.min(Long.parseLong(order), UNORDERED) : UNORDERED;
         if (parsed == UNORDERED) {
             throw new RefusedNodeException(
                     node,
@@ -139,5 +138,15 @@ public final class Listing {
                             + order + "\"): number the nodes by their position in the server list; nothing was built");
         }
         return parsed;
+    }
+
+    /** Uses no regular expression, because each change of a placement parses every node's order several times. */
+    private static boolean isNumber(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= MAX_DIGITS;
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * cells in ring order. After each cell, the walk visits its <em>losers</em>: points that own nothing because another
  * point has the same position.
  *
- * <p>In a space of at most 2^64, an index finds owners in O(1) and each point uses at most 35 bytes. Larger spaces use
+ * <p>In a space of at most 2^64, an index finds owners in O(1) and each point uses about 34 bytes. Larger spaces use
  * binary search. Immutable and thread-safe.
  */
 public final class RingArcs implements Arcs, NodeOrder {
@@ -47,6 +47,18 @@ public final class RingArcs implements Arcs, NodeOrder {
             int cellCount,
             int loserCount,
             boolean descending) {
+        this(space, activeNodes, starts, owners, cellCount, loserCount, descending, null);
+    }
+
+    private RingArcs(
+            Space space,
+            ActiveNodes activeNodes,
+            Positions starts,
+            int[] owners,
+            int cellCount,
+            int loserCount,
+            boolean descending,
+            @Nullable ArcIndex updatedIndex) {
         this.space = space;
         this.activeNodes = activeNodes;
         this.starts = starts;
@@ -54,9 +66,16 @@ public final class RingArcs implements Arcs, NodeOrder {
         this.cellCount = cellCount;
         this.loserCount = loserCount;
         this.descending = descending;
-        index = space.isNarrow()
+        index = updatedIndex == null && space.isNarrow()
                 ? new ArcIndex(space, cellCount, starts.leadingWords(), owners, activeNodes.count())
-                : null;
+                : updatedIndex;
+    }
+
+    /** Returns the ring that follows this one, without losers. Updates the index if it can, instead of rebuilding it. */
+    RingArcs changedTo(ActiveNodes nodes, Positions newStarts, int[] newOwners, RingDelta delta) {
+        ArcIndex updatedIndex =
+                index == null ? null : index.tryUpdate(newStarts.leadingWords(), newOwners, nodes.count(), delta);
+        return new RingArcs(space, nodes, newStarts, newOwners, newOwners.length, 0, false, updatedIndex);
     }
 
     /** Creates the ring for a topology with at most one active node. */
@@ -153,9 +172,9 @@ public final class RingArcs implements Arcs, NodeOrder {
         return activeNodes.count() > 1 && cellCount == owners.length;
     }
 
-    /** Like {@link #start}, for a space of at most 2^64. */
-    long startAsLong(int cell) {
-        return starts.low(cell);
+    /** Returns the backing array of the cells' starts, in a space of at most 2^64. It must not be modified. */
+    long[] startsAsLongs() {
+        return starts.leadingWords();
     }
 
     /** Returns the number of points that own nothing because they lost a tie for their position. */

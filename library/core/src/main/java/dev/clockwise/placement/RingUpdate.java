@@ -1,12 +1,13 @@
 package dev.clockwise.placement;
 
-import dev.clockwise.Node;
+import static dev.clockwise.placement.RingDelta.REMOVED;
+
 import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +19,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingUpdate {
 
-    private static final int REMOVED = -1;
-
     private final RingArcs previous;
 
-    /** Maps a node's previous index to its new one, or to {@link #REMOVED} if the node was removed or changed. */
+    /** Maps a node's previous index to its new one, or to {@link RingDelta#REMOVED} if the node was removed or changed. */
     private final int[] keptIndexes;
 
     private final Positions starts;
     private final int[] owners;
+    private final LongStream.Builder removedStarts = LongStream.builder();
     private int pointsRead;
     private int pointsWritten;
 
@@ -51,16 +51,14 @@ final class RingUpdate {
         if (!previous.hasCellForEachPoint()) {
             return null;
         }
-        Map<Node, Integer> addedNodes = new LinkedHashMap<>();
-        nodes.active().forEach(node -> addedNodes.put(node, addedNodes.size()));
-        int[] keptIndexes = new int[previous.nodes().size()];
-        Arrays.setAll(
-                keptIndexes,
-                i -> Objects.requireNonNullElse(
-                        addedNodes.remove(previous.nodes().get(i)), REMOVED));
-        int[] addedIndexes =
-                addedNodes.values().stream().mapToInt(Integer::intValue).toArray();
-        Topology addition = Topology.of(rule, addedNodes.keySet());
+        int[] keptIndexes = nodes.indexesOfUnchanged(previous.nodes());
+        BitSet isKept = new BitSet(nodes.count());
+        Arrays.stream(keptIndexes).filter(index -> index != REMOVED).forEach(isKept::set);
+        int[] addedIndexes = IntStream.range(0, nodes.count())
+                .filter(index -> !isKept.get(index))
+                .toArray();
+        Topology addition = Topology.of(
+                rule, Arrays.stream(addedIndexes).mapToObj(nodes::node).toList());
         RingPoints added = new RingPoints(rule, addition, new ActiveNodes(addition));
 
         return new RingUpdate(previous, keptIndexes, pointCount).merge(added, addedIndexes, nodes);
@@ -68,6 +66,7 @@ final class RingUpdate {
 
     private @Nullable RingArcs merge(RingPoints added, int[] addedIndexes, ActiveNodes nodes) {
         int wrappingCell = previous.cells() - 1;
+        long[] addedStarts = new long[added.count()];
         for (int rank = 0; rank < added.count(); rank++) {
             Position point = added.position(rank);
             int cell = previous.cellAt(point);
@@ -77,25 +76,44 @@ final class RingUpdate {
                 return null;
             }
             copyPointsBefore(cell);
-            append(addedIndexes[added.owner(rank)], point.low() + 1);
+            owners[pointsWritten++] = addedIndexes[added.owner(rank)];
+            addedStarts[rank] = point.low() + 1;
+            starts.leadingWords()[pointsWritten] = addedStarts[rank];
         }
         copyPointsBefore(wrappingCell);
         owners[pointsWritten] = owners[0];
-        return new RingArcs(previous.space(), nodes, starts, owners, owners.length, 0, false);
+        return previous.changedTo(
+                nodes,
+                starts,
+                owners,
+                new RingDelta(addedStarts, removedStarts.build().toArray(), keptIndexes));
     }
 
+    /** Copies the kept points up to a cell, in runs between the removed ones. */
     private void copyPointsBefore(int cell) {
-        for (int point = pointsRead; point < cell; point++) {
-            int owner = keptIndexes[previous.ownerNumber(point)];
-            if (owner != REMOVED) {
-                append(owner, previous.startAsLong(point + 1));
+        long[] previousStarts = previous.startsAsLongs();
+        while (pointsRead < cell) {
+            int count = copyKeptOwners(cell - pointsRead);
+            System.arraycopy(previousStarts, pointsRead + 1, starts.leadingWords(), pointsWritten + 1, count);
+            pointsRead += count;
+            pointsWritten += count;
+            if (pointsRead < cell) {
+                removedStarts.add(previousStarts[++pointsRead]);
             }
         }
-        pointsRead = cell;
     }
 
-    private void append(int owner, long nextStart) {
-        owners[pointsWritten++] = owner;
-        starts.leadingWords()[pointsWritten] = nextStart;
+    /** Copies at most {@code limit} owners, stopping at a removed one, and returns their number. */
+    private int copyKeptOwners(int limit) {
+        int from = pointsRead;
+        int to = pointsWritten;
+        for (int i = 0; i < limit; i++) {
+            int owner = keptIndexes[previous.ownerNumber(from + i)];
+            if (owner == REMOVED) {
+                return i;
+            }
+            owners[to + i] = owner;
+        }
+        return limit;
     }
 }

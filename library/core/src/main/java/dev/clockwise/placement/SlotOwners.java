@@ -53,16 +53,17 @@ final class SlotOwners {
                 changed.add(newIndex);
             }
         }
+        int[] changedNodes = changed.stream().mapToInt(Integer::intValue).toArray();
         char[] owners = new char[before.cells()];
         for (int slot = 0; slot < owners.length; slot++) {
             int previousOwner = newIndexes[before.ownerNumber(slot)];
             owners[slot] = (char)
-                    (previousOwner < 0 ? scores.bestNode(slot) : bestAmong(scores, slot, previousOwner, changed));
+                    (previousOwner < 0 ? scores.bestNode(slot) : bestAmong(scores, slot, previousOwner, changedNodes));
         }
         return new SlotOwners(scores, owners);
     }
 
-    private static int bestAmong(RendezvousScores scores, int slot, int previousOwner, List<Integer> changed) {
+    private static int bestAmong(RendezvousScores scores, int slot, int previousOwner, int[] changed) {
         int best = previousOwner;
         for (int node : changed) {
             if (scores.ranksBefore(slot, node, best)) {

@@ -26,13 +26,12 @@ public interface RingChangeContract extends PlacementSubject {
         check("a preview agrees with both rings", 6, random -> {
             Topology before = topologies().next(random, 2);
             Node member = PlacementSubject.activeNode(random, before);
-            Topology after =
-                    switch (random.nextInt(4)) {
-                        case 0 -> before.plus(topologies().newNode(random, before));
-                        case 1 -> before.minus(member.id());
-                        case 2 -> before.with(topologies().reweighted(random, member));
-                        default -> topologies().next(random, 1);
-                    };
+            Topology after = switch (random.nextInt(4)) {
+                case 0 -> before.plus(topologies().newNode(random, before));
+                case 1 -> before.minus(member.id());
+                case 2 -> before.with(topologies().reweighted(random, member));
+                default -> topologies().next(random, 1);
+            };
             assertPreview(random, before, after);
         });
     }
@@ -115,7 +114,8 @@ public interface RingChangeContract extends PlacementSubject {
             TreeMap<Long, MovedRange<String>> ranges, long position, String source, String target) {
         Optional<List<String>> selected = Optional.ofNullable(ranges.floorEntry(position))
                 .filter(entry -> entry.getValue().contains(position))
-                .map(entry -> List.of(entry.getValue().source(), entry.getValue().target()));
+                .map(entry ->
+                        List.of(entry.getValue().source(), entry.getValue().target()));
         if (!selected.equals(source.equals(target) ? Optional.empty() : Optional.of(List.of(source, target)))) {
             throw new AssertionError(position + " goes from " + source + " to " + target + ", not " + selected);
         }

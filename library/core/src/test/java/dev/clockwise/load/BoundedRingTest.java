@@ -81,7 +81,10 @@ class BoundedRingTest {
         try (Lease<Integer> ofReplaced = balancer.acquire("key")) {
             assertThat(ofReplaced.value()).isEqualTo(-1);
         }
-        assertThat(balancer.loads()).filteredOn(node -> node.load() == 1).hasSize(2).allMatch(node -> node.capacity() == 0);
+        assertThat(balancer.loads())
+                .filteredOn(node -> node.load() == 1)
+                .hasSize(2)
+                .allMatch(node -> node.capacity() == 0);
         ofRemoved.close();
         ofDrained.close();
         assertThat(balancer.loads()).hasSize(9).allMatch(node -> node.load() == 0);

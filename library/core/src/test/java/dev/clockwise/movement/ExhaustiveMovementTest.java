@@ -133,7 +133,8 @@ class ExhaustiveMovementTest {
     /** The ranges contain each moving position once, with its owners, and no other position. */
     private static void assertRanges(SmallWorld world, Movement movement, Side before, Side after) {
         List<MovedRange<Node>> moving = IntStream.range(0, world.size())
-                .mapToObj(i -> new MovedRange<>(i, i, before.owners().get(i), after.owners().get(i)))
+                .mapToObj(i -> new MovedRange<>(
+                        i, i, before.owners().get(i), after.owners().get(i)))
                 .filter(range -> !range.source().id().equals(range.target().id()))
                 .toList();
         assertThat(movement.movedRanges().stream()

@@ -276,7 +276,8 @@ class RingRuleTest {
                             arrayFootprint(9 * 8)
                                     + arrayFootprint(9 * 4)
                                     + arrayFootprint(42 * 4)
-                                    + arrayFootprint(2 * 4)));
+                                    + arrayFootprint(2 * 4)
+                                    + arrayFootprint(3 * 2)));
         }
 
         @Test
@@ -302,7 +303,12 @@ class RingRuleTest {
         assertThat(ring.ownersAt(Position.of(0), 2)).contains(tinyNode);
         assertThat(Placement.ring(Node.of("huge").withWeight(6_000)).footprint())
                 .isEqualTo(new Footprint(
-                        0, arrayFootprint(8) + arrayFootprint(4) + arrayFootprint(4) + arrayFootprint(2 * 4)));
+                        0,
+                        arrayFootprint(8)
+                                + arrayFootprint(4)
+                                + arrayFootprint(4)
+                                + arrayFootprint(2 * 4)
+                                + arrayFootprint(2)));
     }
 
     @Nested

@@ -47,7 +47,7 @@ class RingUpdateTest {
             for (int step = 0; step < 20; step++) {
                 Topology topology = updated.topology().withRule(rule);
                 for (int changes = random.nextInt(4); changes > 0; changes--) {
-                    topology = change(topology, random);
+                    topology = change(topology, random, 8);
                 }
                 updated = updated.changedTo(topology);
                 assertThat(describe(updated)).isEqualTo(describe(Placement.of(topology)));
@@ -55,8 +55,41 @@ class RingUpdateTest {
         });
     }
 
-    private static Topology change(Topology topology, SplittableRandom random) {
-        int index = random.nextInt(8);
+    /** Only in a larger ring does a change keep the size of the index, which is then updated instead of rebuilt. */
+    @ParameterizedTest
+    @MethodSource("rulesForLargerRings")
+    void updatedIndexEqualsOneBuiltFromScratch(RingRule rule) {
+        Property.check("an updated index equals a new one", 8, random -> {
+            List<Node> nodes =
+                    random.longs(90).mapToObj(number -> Node.of("n" + number)).toList();
+            Placement updated = Placement.of(Topology.of(rule, nodes));
+            for (int step = 0; step < 30; step++) {
+                Topology topology = updated.topology();
+                for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
+                    topology = change(topology, random, 130);
+                }
+                updated = updated.changedTo(topology);
+                assertThat(describe(updated)).isEqualTo(describe(Placement.of(topology)));
+            }
+        });
+    }
+
+    /** The small space causes ties and adjacent points. The last rule puts many points into the first buckets. */
+    static Stream<RingRule> rulesForLargerRings() {
+        HashFunction clustered = HashFunction.ofNumber("clustered", 64, (bytes, offset, length) -> {
+            long hash = HashFunction.XXH3_64.number(bytes, offset, length);
+            return hash >>> (hash & 15);
+        });
+        return Stream.of(
+                RingRule.ofPoints(1),
+                RingRule.ofPoints(4),
+                RingRule.ofPoints(1).withSpace(Space.modulus(10_000)),
+                SMALL.withPointHash(PositionHash.of(clustered, Space.BITS_64)));
+    }
+
+    /** Changes or removes a node, or adds one with a probability that falls to 0 at {@code maxNodes}. */
+    private static Topology change(Topology topology, SplittableRandom random, int maxNodes) {
+        int index = random.nextInt(maxNodes);
         if (index >= topology.nodes().size()) {
             return topology.plus("n" + random.nextLong());
         }
@@ -74,6 +107,10 @@ class RingUpdateTest {
                         arcs.owners(cell, 3),
                         arcs.ownerAt(arcs.start(cell).low()),
                         arcs.ownerAt(arcs.end(cell).low()),
+                        arcs.ownerAt(arcs.start(cell).low()
+                                + (arcs.end(cell).minus(arcs.start(cell)).low() >>> 1)),
+                        arcs.cellAt(arcs.start(cell)),
+                        arcs.cellAt(arcs.end(cell)),
                         arcs.losers()))
                 .toList();
     }
