@@ -6,15 +6,17 @@
  * <p>A {@link dev.clockwise.HashRing} maps keys to your own objects, and is thread-safe while its members change.
  *
  * <pre>{@code
- * HashRing<DataSource> shards = HashRing.of(Map.of("db-1", first, "db-2", second));
+ * HashRing<DataSource> shards = HashRing.slots(Map.of("db-1", first, "db-2", second));
  * DataSource shard = shards.locate(userId);
- * shards.put("db-3", third);
+ * RingChange<DataSource> change = shards.previewPut("db-3", third);
+ * // copy the keys for which change.moves(key) is true, and then:
+ * shards.apply(change);
  * }</pre>
  *
  * <h2>Spread a cache over healthy servers</h2>
  *
  * <pre>{@code
- * HashRing<CacheClient> caches = HashRing.of(clientsById);
+ * HashRing<CacheClient> caches = HashRing.slots(clientsById);
  * Optional<CacheClient> cache = caches.locateFirst("user:42", CacheClient::isHealthy);
  * caches.replaceAll(discoveredClientsById);
  * }</pre>

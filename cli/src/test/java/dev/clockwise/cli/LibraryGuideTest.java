@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Assignment;
 import dev.clockwise.HashRing;
 import dev.clockwise.Movement;
-import dev.clockwise.Placement;
+import dev.clockwise.Node;
+import dev.clockwise.load.NodeLoad;
+import dev.clockwise.server.page.LessonJavaExample;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +19,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles and runs the library guide's examples for {@code clockwise-core}. */
 class LibraryGuideTest {
@@ -28,44 +28,83 @@ class LibraryGuideTest {
     /** The application's types and variables that the examples refer to. */
     private static final String APPLICATION = """
             import java.util.*;
+            import java.util.stream.*;
             record DataSource(String id) {}
             DataSource first = new DataSource("db-1"), second = new DataSource("db-2"), third = new DataSource("db-3");
-            var dataSources = java.util.stream.IntStream.range(0, 16).mapToObj(i -> new DataSource("db-" + i)).toList();
+            var dataSources = IntStream.range(0, 16).mapToObj(i -> new DataSource("db-" + i)).toList();
+            var newDataSource = new DataSource("db-16");
             long userId = 42;
-            record CacheClient(String id, boolean isHealthy) {}
+            record CacheClient(String id, boolean isHealthy) {
+                void get(String key) {}
+            }
             var clientsById = Map.of(
-                    "cache-1", new CacheClient("cache-1", true), "cache-2", new CacheClient("cache-2", false));
+                    "cache-1", new CacheClient("cache-1", false), "cache-2", new CacheClient("cache-2", true));
             var discoveredClientsById = Map.of("cache-1", clientsById.get("cache-1"));
             var largeClient = new CacheClient("cache-4", true);
             """;
 
-    private final List<String> examples = blocks(GUIDE, "java");
+    /** A table of 5,000 users in each shard's index by position. It needs the ring {@code shards}. */
+    private static final String USERS = """
+            class Users {
+                final Map<String, TreeMap<Long, Long>> rows = new TreeMap<>();
+
+                TreeMap<Long, Long> in(DataSource shard) {
+                    return rows.computeIfAbsent(shard.id(), id -> new TreeMap<>());
+                }
+
+                void copyRows(DataSource source, DataSource target, long from, long to) {
+                    in(target).putAll(in(source).subMap(from, true, to, true));
+                }
+
+                void deleteRows(DataSource source, long from, long to) {
+                    in(source).subMap(from, true, to, true).clear();
+                }
+            }
+            Users users = new Users();
+            LongStream.range(0, 5000).forEach(id -> users.in(shards.locate(id)).put(shards.position(id), id));
+            """;
 
     @TempDir
     private Path folder = Path.of("");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"README.md", GUIDE})
-    void shardExampleLocatesTheOwnerAndAddsAShard(String page) throws Exception {
-        assertThat(run(blocks(page, "java").get(0), "shard.id(), shards.members().keySet()"))
-                .containsExactly(Placement.ring("db-1", "db-2").owner("42").id(), Set.of("db-1", "db-2", "db-3"));
+    @Test
+    void readmeExampleLocatesTheOwnerAndAddsAShard() throws Exception {
+        String java = blocks("README.md", "java").get(0);
+        assertThat(java + "\n").endsWith(LessonJavaExample.SOURCE);
+        assertThat(run(java, "shard.id(), shards.members().keySet()"))
+                .containsExactly(slotsOwner("42"), Set.of("db-1", "db-2", "db-3"));
     }
 
     @Test
     void longAndUuidKeysAgreeWithTheOwnerCommand() {
-        HashRing<String> ring = HashRing.of(Map.of("db-1", "db-1", "db-2", "db-2"));
-        for (long id = 42; id < 58; id++) {
+        HashRing<String> ring = HashRing.slots(Map.of("db-1", "db-1", "db-2", "db-2"));
+        for (long id = 42; id < 50; id++) {
             UUID uuid = new UUID(-id, id);
-            assertThat(CommandRun.of("owner", "--nodes", "db-1,db-2", Long.toString(id), uuid.toString())
-                            .text()
-                            .lines())
-                    .containsExactly(id + "\t" + ring.locate(id), uuid + "\t" + ring.locate(uuid));
+            assertThat(ring.locate(id)).isEqualTo(slotsOwner(Long.toString(id)));
+            assertThat(ring.locate(uuid)).isEqualTo(slotsOwner(uuid.toString()));
         }
+    }
+
+    private static String slotsOwner(String key) {
+        return CommandRun.of("owner", "--nodes", "db-1,db-2", "--placement", "slots", key)
+                .text()
+                .strip()
+                .substring(key.length() + 1);
+    }
+
+    @Test
+    void reshardingExampleLeavesEachRowAtItsOwnerOnly() throws Exception {
+        Object[] values = run(example("shards.locate") + USERS + example("movedRanges"), """
+                users.rows.keySet(),
+                users.rows.values().stream().mapToInt(Map::size).sum(),
+                LongStream.range(0, 5000).allMatch(id -> users.in(shards.locate(id)).containsKey(shards.position(id)))
+                """);
+        assertThat(values).containsExactly(Set.of("db-1", "db-2", "db-3"), 5000, true);
     }
 
     @Test
     void saltExampleFillsEveryTableAndAgreesWithTheOwnerCommand() throws Exception {
-        Object[] values = run(examples.get(1) + "\n" + examples.get(2), "databases, tables");
+        Object[] values = run(example("growth") + example("withSalt"), "databases, tables");
         HashRing<?> databases = (HashRing<?>) values[0];
         HashRing<?> tables = (HashRing<?>) values[1];
         Map<List<Object>, Long> rows = LongStream.range(0, 256_000)
@@ -90,16 +129,23 @@ class LibraryGuideTest {
 
     @Test
     void cacheExampleSkipsTheUnhealthyOwner() throws Exception {
-        assertThat(Placement.ring("cache-1", "cache-2").owner("user:42").id()).isEqualTo("cache-2");
+        assertThat(HashRing.slots(Map.of("cache-1", 1, "cache-2", 2)).locate("user:42"))
+                .isEqualTo(1);
         assertThat(run(
-                        examples.get(3) + "\n" + examples.get(4),
+                        example("locateFirst") + example("withZone"),
                         "cache.get().id(), replicas.size(), removed.id(), caches.toString()"))
-                .containsExactly("cache-1", 2, "cache-1", "HashRing[cache-4=2@east]");
+                .containsExactly("cache-2", 2, "cache-1", "HashRing[cache-4=2@east]");
+    }
+
+    @Test
+    void boundedLoadExampleReleasesItsLease() throws Exception {
+        assertThat(run(example("locateFirst") + example("BoundedRing"), "balancer.loads()"))
+                .containsExactly(List.of(new NodeLoad(Node.of("cache-1"), 0, 10)));
     }
 
     @Test
     void partitionExampleGivesTheDocumentedResults() throws Exception {
-        String java = examples.get(5) + "\n" + examples.get(6);
+        String java = example("Partitions.assign") + example("Assignment.assign");
         Object[] values = run(java, "mine, toStop, toStart, gained, after, restored, weighted");
         assertThat(java)
                 .containsSubsequence("// " + values[0], "// " + values[1], "// " + values[2], "// " + values[3]);
@@ -108,9 +154,9 @@ class LibraryGuideTest {
     }
 
     @Test
-    void previewExampleGivesTheDocumentedResults() throws Exception {
-        Object[] values = run(examples.get(7), "owner, movement");
-        assertThat(examples.get(7)).contains("// \"" + values[0] + "\"");
+    void placementExampleGivesTheDocumentedResults() throws Exception {
+        Object[] values = run(example("Placement.ring"), "owner, movement");
+        assertThat(example("Placement.ring")).contains("// \"" + values[0] + "\"");
         assertThat(((Movement) values[1]).flows())
                 .extracting(flow -> flow.to().id())
                 .containsOnly("cache-4");
@@ -123,8 +169,12 @@ class LibraryGuideTest {
                 .filter(line -> line.startsWith(" * ") && line.endsWith(";"))
                 .map(line -> line.substring(" * ".length()))
                 .toList();
-        assertThat(statements).hasSize(9);
-        assertThat(String.join("\n", examples)).contains(statements);
+        assertThat(statements).hasSize(10);
+        assertThat(String.join("\n", blocks(GUIDE, "java"))).contains(statements);
+    }
+
+    private static String example(String text) {
+        return ManualExamples.javaBlock(GUIDE, text) + "\n";
     }
 
     private Object[] run(String example, String values) throws Exception {

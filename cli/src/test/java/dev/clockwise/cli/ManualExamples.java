@@ -66,6 +66,15 @@ final class ManualExamples {
         return blocks;
     }
 
+    /** Returns the only Java block of a page that contains the given text. */
+    static String javaBlock(String page, String text) {
+        List<String> matches = blocks(page, "java").stream()
+                .filter(block -> block.contains(text))
+                .toList();
+        assertThat(matches).as("Java blocks of %s with %s", page, text).hasSize(1);
+        return matches.get(0);
+    }
+
     static String text(String page) {
         try {
             return Files.readString(ExampleFiles.root().resolve(page));

@@ -198,7 +198,7 @@ class ReadmeTest {
         assertThat(CommandRun.of("adopt", ExampleFiles.path("sessions.yaml"), "--out", adoptedFile)
                         .code())
                 .isZero();
-        String java = blocks(LIBRARY, "java").get(8).replace("topology.yaml", adoptedFile);
+        String java = ManualExamples.javaBlock(LIBRARY, "TopologyDocument.read").replace("topology.yaml", adoptedFile);
         Node server = (Node) run(java, "server")[0];
         assertThat(CommandRun.of("owner", "-t", ExampleFiles.path("sessions.yaml"), "user:42")
                         .text())
@@ -259,7 +259,7 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/guides/resharding.md, 1", "docs/reference/planning.md, 11", TWEMPROXY_GUIDE + ", 6"})
+    @CsvSource({README + ", 1", "docs/guides/resharding.md, 1", "docs/reference/planning.md, 11", TWEMPROXY_GUIDE + ", 6"})
     void consoleExamplesMatchCommandOutput(String page, int minCommands) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
@@ -309,6 +309,23 @@ class ReadmeTest {
         assertThat(blocks(README, "sh").get(0).lines()).containsExactly("./clockwise up", "./verify");
     }
 
+    /** Runs the commands that need no fleet, with the nodes or the change that the table leaves out. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock = """
+                    plan --placement modulo | --nodes a,b,c --add d | 75.0 % of keys move
+                    balance --points 1      | --nodes a,b,c         | max/mean
+                    --nodes a,b=2           | balance               | 66.67 %
+                    owner --copies 3        | --nodes a,b,c key     | ,
+                    compare                 | --nodes a,b,c         | rendezvous
+                    """)
+    void ideaTableNamesWorkingCommands(String documented, String omitted, String expected) {
+        assertThat(text(README)).contains("`" + documented + "`");
+        String command = documented.startsWith("--") ? omitted + " " + documented : documented + " " + omitted;
+        assertThat(CommandRun.of(command.split(" ", -1)).text()).contains(expected);
+    }
+
     @Test
     void gettingStartedTableMatchesPlanOutput() throws IOException {
         List<String> commands = blocks(GETTING_STARTED, "sh").get(2).lines().toList();
@@ -335,7 +352,7 @@ class ReadmeTest {
                         text(ExampleFiles.root().relativize(page).toString()).contains("```console"))
                 .extracting(page -> page.getFileName().toString())
                 .containsExactlyInAnyOrder(
-                        "resharding.md", "planning.md", "migrating-from-twemproxy.md", "choosing-a-placement.md");
+                        README, "resharding.md", "planning.md", "migrating-from-twemproxy.md", "choosing-a-placement.md");
     }
 
     private static List<String> guideBlocks(String language) throws IOException {
