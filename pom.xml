@@ -39,6 +39,7 @@
     <module>bench</module>
     <module>testing/peers</module>
     <module>testing/consumers</module>
+    <module>examples/jdbc</module>
   </modules>
 
   <properties>
