@@ -98,7 +98,7 @@ public final class ShardedTable {
         syncRanges(); // repairs failed dual writes before the pause, to keep it short
         routing.writeLock().lock();
         try {
-            syncRanges();
+            syncRanges(); // another one may have failed meanwhile
             cutoverInDoubt = true;
             commit.run();
             ring.apply(change);

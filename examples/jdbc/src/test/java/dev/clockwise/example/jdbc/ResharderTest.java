@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.HashRing;
 import dev.clockwise.example.jdbc.Catalog.Phase;
 import dev.clockwise.example.jdbc.Databases.Interceptor;
+import dev.clockwise.example.jdbc.Databases.Point;
 import dev.clockwise.placement.RendezvousRule;
 import java.sql.SQLException;
 import java.util.Map;
@@ -26,6 +27,7 @@ class ResharderTest {
     private final Map<String, Shard> shards = databases.shards(FOUR);
     private final Resharder process;
     private final Model model;
+    private Interceptor interceptor = Interceptor.NONE;
 
     ResharderTest() throws SQLException {
         databases.reset(THREE);
@@ -33,23 +35,16 @@ class ResharderTest {
             if (database.equals("d") && isTargetDown.get()) {
                 throw new SQLException("d is down");
             }
+            interceptor.reach(database, point);
         });
         model = new Model(process.table(), 100);
     }
 
     @Test
     void failedDualWritesSucceedForTheCallerAndPreventTheCutoverUntilRepaired() throws SQLException {
-        process.start(FOUR);
-        int ranges = databases
-                .ring(databases.shards(THREE))
-                .previewPut("d", databases.shard("d"))
-                .movedRanges()
-                .size();
-        for (int i = 0; i < ranges; i++) {
-            process.step();
-        }
+        copyAllRanges();
+        writeAllWhileTargetIsDown();
         isTargetDown.set(true);
-        model.writeAll(process.table(), new Random(1));
         assertThatThrownBy(process::step).hasMessage("d is down");
         assertThat(databases.catalog().load().phase()).isEqualTo(Phase.COPYING);
         model.checkScan(process.table());
@@ -60,6 +55,44 @@ class ResharderTest {
         assertThat(process.rowsMoved())
                 .isPositive()
                 .isEqualTo(databases.storedRows("d").size());
+    }
+
+    @Test
+    void dualWriteThatFailsJustBeforeThePauseIsRepaired() throws SQLException {
+        copyAllRanges();
+        writeAllWhileTargetIsDown();
+        // The cutover starts by repairing the ranges. Once it has repaired the first, that one fails again.
+        AtomicBoolean hasRepairedOne = new AtomicBoolean();
+        interceptor = (database, point) -> {
+            if (hasRepairedOne.get()) {
+                interceptor = Interceptor.NONE;
+                writeAllWhileTargetIsDown();
+            }
+            hasRepairedOne.set(database.equals("d") && point == Point.AFTER_COMMIT);
+        };
+        Databases.finish(process);
+        assertThat(interceptor).isSameAs(Interceptor.NONE);
+        model.checkStored(databases, FOUR);
+    }
+
+    /** The catalog names the target, so a write that reached only the source would be lost by a restart. */
+    @Test
+    void operationsAreRefusedWhileTheOutcomeOfTheCutoverIsUnknown() throws SQLException {
+        copyAllRanges();
+        interceptor = (database, point) -> {
+            if (database.equals("catalog") && point == Point.AFTER_COMMIT) {
+                throw new SQLException("connection lost");
+            }
+        };
+        assertThatThrownBy(process::step).hasMessage("connection lost");
+        assertThat(databases.catalog().load().phase()).isEqualTo(Phase.CLEANING);
+        assertThatThrownBy(() -> process.table().find(1)).hasMessageContaining("cutover is unknown");
+        assertThatThrownBy(() -> process.table().delete(1)).hasMessageContaining("cutover is unknown");
+
+        interceptor = Interceptor.NONE;
+        Databases.finish(process);
+        model.checkScan(process.table());
+        model.checkStored(databases, FOUR);
     }
 
     @Test
@@ -106,5 +139,24 @@ class ResharderTest {
         Sql.update(databases.catalog().database(), "DELETE FROM ring_state");
         assertThatThrownBy(() -> process.start(FOUR)).hasMessageContaining("restore the catalog");
         assertThatThrownBy(() -> databases.startProcess(Interceptor.NONE)).hasMessageContaining("restore the catalog");
+    }
+
+    /** Starts to add a shard, and stops before the cutover. */
+    private void copyAllRanges() throws SQLException {
+        process.start(FOUR);
+        int ranges = databases
+                .ring(databases.shards(THREE))
+                .previewPut("d", databases.shard("d"))
+                .movedRanges()
+                .size();
+        for (int i = 0; i < ranges; i++) {
+            process.step();
+        }
+    }
+
+    private void writeAllWhileTargetIsDown() throws SQLException {
+        isTargetDown.set(true);
+        model.writeAll(process.table(), new Random(1));
+        isTargetDown.set(false);
     }
 }
