@@ -89,8 +89,11 @@ public final class ShardedTable {
     /** Sends the writes of these ranges through their locks. No write that bypasses them is in flight afterwards. */
     void startMoving(NavigableMap<Long, MovingRange> ranges) {
         routing.writeLock().lock();
-        moving = ranges;
-        routing.writeLock().unlock();
+        try {
+            moving = ranges;
+        } finally {
+            routing.writeLock().unlock();
+        }
     }
 
     /** Pauses all operations, commits the change and applies it. If the commit throws, they fail until a retry. */
