@@ -121,6 +121,9 @@ public final class RingChange<T> {
      * Returns disjoint ranges in ascending order. A key moves if and only if one of them contains its
      * {@linkplain HashRing#position(String) position}. Each call takes time linear in the number of slots or points.
      *
+     * <p>Adding one member gives up to about 20,000 ranges with {@link HashRing#slots}, and 160 with the classic ring.
+     * For a small table, one scan with {@link #moves(String)} is faster than a query for each range.
+     *
      * @throws UnsupportedOperationException unless the change {@linkplain #hasRanges has ranges}. In that case, scan
      *     the keys and call {@link #moves(String)}
      */
