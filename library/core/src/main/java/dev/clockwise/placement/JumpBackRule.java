@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * keys are spread evenly over the other nodes.
  *
  * <p>Matches hash4j's {@code jumpBackHash(splitMix64_V1())} of the key's position, which is a different mapping from
- * {@link JumpRule}. See Ertl, arXiv 2403.18682. Immutable and thread-safe.
+ * {@link JumpRule}. A key gets the same bucket as in hash4j only if the caller hashes the same bytes with the same
+ * function. See Ertl, arXiv 2403.18682. Immutable and thread-safe.
  *
  * @param keyHash maps keys to positions in a space of at most 2^64
  */

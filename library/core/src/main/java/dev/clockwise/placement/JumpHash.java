@@ -4,7 +4,7 @@ package dev.clockwise.placement;
  * Jump consistent hash. It maps a 64-bit key to one of n buckets such that adding a bucket moves 1/(n + 1) of the keys,
  * all to the new bucket.
  *
- * <p>Uses only integer arithmetic and matches Guava's {@code Hashing.consistentHash} for every key. O(log buckets) and
+ * <p>Uses only integer arithmetic and matches Guava's {@code Hashing.consistentHash} for every hash. O(log buckets) and
  * does not allocate. See Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash Algorithm", arXiv 1406.2294.
  */
 final class JumpHash {

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * keys between the other nodes. Removing any other node renumbers all later nodes and moves their keys. Weights are
  * ignored, and replicas go to the following nodes in the list.
  *
- * <p>Lookups are O(log nodes) and need no table. Matches Guava's {@code Hashing.consistentHash}; see Lamping and Veach,
- * arXiv 1406.2294. Immutable and thread-safe.
+ * <p>Lookups are O(log nodes) and need no table. See Lamping and Veach, arXiv 1406.2294. Immutable and thread-safe.
+ *
+ * <p>A position gets the same bucket as in Guava's {@code Hashing.consistentHash}, but the default key hash is not one
+ * of Guava's. To give keys the same owners as Guava, use the {@code guava} dialect in {@code clockwise-dialects}.
  *
  * @param keyHash maps keys to positions in a space of at most 2^64
  */
