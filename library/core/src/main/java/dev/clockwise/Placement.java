@@ -281,8 +281,8 @@ public interface Placement {
      * <p>The lists take 2 bytes per copy and cell, or 4 with more than 65,535 nodes, and are included in
      * {@link #footprint()}. Placements derived with {@link #changedTo} also precompute their lists.
      *
-     * @throws UnsupportedOperationException if the placement has no cells
-     *     ({@link dev.clockwise.placement.ExpectedOwnership})
+     * @throws UnsupportedOperationException if the placement stores no cells but computes each owner, as rendezvous and
+     *     jump do
      * @throws IllegalArgumentException if {@code copies} is less than 1
      */
     default Placement withLists(int copies) {

@@ -34,7 +34,7 @@ final class PeriodicMovement {
         measure = KeyMeasure.of(before.keyHash());
         BigInteger n = period(this.before);
         BigInteger m = period(this.after);
-        period = n.divide(n.gcd(m)).multiply(m).min(this.before.space().size());
+        period = n.divide(n.gcd(m)).multiply(m).min(KeyMeasure.reachablePositions(before.keyHash()));
     }
 
     /**

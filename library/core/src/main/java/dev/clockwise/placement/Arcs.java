@@ -6,7 +6,7 @@ import dev.clockwise.Position;
  * A partition whose cells are contiguous ranges of positions, in ascending order from 0 to the end of the space.
  * Immutable and thread-safe.
  */
-public sealed interface Arcs extends Partition permits RingArcs, Slots {
+public sealed interface Arcs extends Partition permits EnumeratedArcs, RingArcs, Slots {
 
     /** Returns the first position of a cell. */
     Position start(int cell);

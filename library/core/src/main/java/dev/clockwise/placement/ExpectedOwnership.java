@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Ownership that is computed per position rather than stored as ranges or a table, as in rendezvous and jump hashing.
- * Shares and movements are therefore statistical expectations.
+ * Shares and movements are therefore statistical expectations. If keys reach at most 2^20 positions, a placement
+ * reports its ownership as {@link Arcs} instead.
  *
  * <p>Immutable and thread-safe.
  */

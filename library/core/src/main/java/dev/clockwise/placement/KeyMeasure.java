@@ -35,6 +35,15 @@ public final class KeyMeasure {
                 : new KeyMeasure(division[0], division[1], keyHash.range());
     }
 
+    /**
+     * Returns the number of positions, counted from 0, that contain all keys. This is the size of the space, unless an
+     * unsigned hash has fewer values.
+     */
+    public static BigInteger reachablePositions(PositionHash keyHash) {
+        BigInteger size = keyHash.space().size();
+        return keyHash.isSigned() ? size : size.min(keyHash.range());
+    }
+
     /** Returns the share of keys for a number of positions, given how many of them are below {@link #extraValues()}. */
     Share share(BigInteger positions, BigInteger positionsWithExtraValue) {
         return Share.of(positions.multiply(valuesPerPosition).add(positionsWithExtraValue), totalValues);

@@ -17,6 +17,9 @@ final class PositionPlacement implements Placement {
     private final Topology topology;
     private final PositionHash keyHash;
     private final Ownership ownership;
+    /** The ownership for analysis. Lookups use {@link #ownership}, which gives the same owners. */
+    private final Ownership reportedOwnership;
+
     private final Footprint footprint;
     private final LookupTracer tracer;
     private final @Nullable PrecomputedLists precomputedLists;
@@ -43,6 +46,7 @@ final class PositionPlacement implements Placement {
         this.topology = topology;
         this.keyHash = keyHash;
         this.ownership = ownership;
+        this.reportedOwnership = EnumeratedArcs.ifSmall(ownership, keyHash);
         this.footprint = footprint;
         this.tracer = tracer;
         this.precomputedLists = precomputedLists;
@@ -64,7 +68,7 @@ final class PositionPlacement implements Placement {
 
     @Override
     public Ownership ownership() {
-        return ownership;
+        return reportedOwnership;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.EnumeratedArcs;
 import dev.clockwise.placement.JumpRanking;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Ownership;
@@ -64,10 +65,10 @@ public final class Adoption {
                 && size.compareTo(placement.keyHash().range()) <= 0
                 && !placement.keyHash().isSigned()
                 && placement.keyHash().prefix().isEmpty();
-        if (ownership instanceof Arcs && fitsSlotTable) {
-            return toSlotTable(topology, placement.keyHash(), size.intValueExact(), ownership::ownerAt);
-        }
-        if (ownership instanceof Arcs arcs) {
+        if (ownership instanceof Arcs arcs && !(arcs instanceof EnumeratedArcs)) {
+            if (fitsSlotTable) {
+                return toSlotTable(topology, placement.keyHash(), size.intValueExact(), ownership::ownerAt);
+            }
             Map<Node, List<Position>> points = boundaryPoints(arcs);
             return withExplicitPoints(topology, ring(placement.keyHash(), countPoints(points)), points);
         }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +43,9 @@ record IgniteRanking() implements Ranking {
         List<UUID> uuids = uuids(listed);
         return (position, key, offset, length, count) -> {
             Comparator<Integer> order = Comparator.comparingLong(index -> score(idHashes[index], (int) position));
-            return IntStream.range(0, idHashes.length)
-                    .boxed()
-                    .sorted(uuids.isEmpty() ? order : order.thenComparing(uuids::get))
+            Comparator<Integer> bestFirst = uuids.isEmpty() ? order : order.thenComparing(uuids::get);
+            Stream<Integer> indexes = IntStream.range(0, idHashes.length).boxed();
+            return (count == 1 ? indexes.min(bestFirst).stream() : indexes.sorted(bestFirst))
                     .mapToInt(Integer::intValue)
                     .limit(count)
                     .toArray();
