@@ -30,17 +30,6 @@ final class ConfigFields {
         return camel.toString();
     }
 
-    /** Returns the names of the fields that are not in {@code knownNames}, a set of camelCase names. */
-    static List<ConfigToken> unusedFields(@Nullable Mapping mapping, Set<String> knownNames) {
-        return mapping == null
-                ? List.of()
-                : mapping.fields().entrySet().stream()
-                        .filter(field -> !knownNames.contains(toCamelCase(field.getKey())))
-                        .map(field ->
-                                new ConfigToken(field.getKey(), field.getValue().name()))
-                        .toList();
-    }
-
     /** Returns a field's value, or null if it is absent. */
     static @Nullable Value find(Mapping mapping, String name) {
         Value found = mapping.find(name);

@@ -6,7 +6,6 @@ import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +30,6 @@ final class EnvoyEndpoints {
      */
     private static final int OVERPROVISIONING_PERCENT = 140;
 
-    private static final Set<String> ASSIGNMENT_FIELDS = Set.of("@type", "clusterName", "endpoints", "policy");
-    private static final Set<String> LOCALITY_FIELDS = Set.of("lbEndpoints", "loadBalancingWeight", "priority");
-    private static final Set<String> LB_ENDPOINT_FIELDS =
-            Set.of("endpoint", "healthStatus", "metadata", "loadBalancingWeight");
-    private static final Set<String> ENDPOINT_FIELDS = Set.of("address", "hostname");
-
     private final Pool pool;
     private final EnvoyPolicy policy;
     private final String discoveryType;
@@ -53,7 +46,6 @@ final class EnvoyEndpoints {
     /** Adds the cluster's endpoints to the pool, or marks the pool as unsupported if it has none. */
     void addAll(Mapping cluster) {
         Mapping assignment = ConfigFields.mapping(cluster, "load_assignment");
-        EnvoyImporter.reportUnusedFields(pool, assignment, ASSIGNMENT_FIELDS);
         if (assignment == null || assignment.find("endpoints") == null) {
             pool.markUnsupported(
                     cluster.place(),
@@ -86,7 +78,6 @@ final class EnvoyEndpoints {
     }
 
     private void addLocality(Mapping locality) {
-        EnvoyImporter.reportUnusedFields(pool, locality, LOCALITY_FIELDS);
         ConfigToken priority = ConfigFields.scalar(locality, "priority");
         if (priority != null && priority.integer("priority", 0, 128) > 0) {
             pool.note(
@@ -113,8 +104,6 @@ final class EnvoyEndpoints {
 
     private void addEndpoint(Mapping lbEndpoint, long localityWeight) {
         Mapping endpoint = ConfigFields.mapping(lbEndpoint, "endpoint");
-        EnvoyImporter.reportUnusedFields(pool, lbEndpoint, LB_ENDPOINT_FIELDS);
-        EnvoyImporter.reportUnusedFields(pool, endpoint, ENDPOINT_FIELDS);
         ConfigToken weight = ConfigFields.scalar(lbEndpoint, "load_balancing_weight");
         long weightValue = weight == null ? 1 : weight.integer("load_balancing_weight", 1, 999_999_999);
         Place location = lbEndpoint.place();
@@ -154,8 +143,8 @@ final class EnvoyEndpoints {
         if (key != null && !key.text().isEmpty()) {
             return key.text();
         }
-        ConfigToken hostname = ConfigFields.scalar(endpoint, "hostname");
         if (policy.useHostname()) {
+            ConfigToken hostname = ConfigFields.scalar(endpoint, "hostname");
             if (hostname != null && !hostname.text().isEmpty()) {
                 return hostname.text();
             }

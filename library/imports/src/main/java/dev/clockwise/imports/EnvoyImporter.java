@@ -25,22 +25,14 @@ final class EnvoyImporter {
 
     private static final List<String> TYPES = List.of("STATIC", "STRICT_DNS", "LOGICAL_DNS", "EDS", "ORIGINAL_DST");
 
-    private static final Set<String> IMPORTED_FIELDS = Set.of(
-            "@type",
-            "name",
-            "type",
-            "lbPolicy",
-            "loadBalancingPolicy",
-            "ringHashLbConfig",
-            "maglevLbConfig",
-            "commonLbConfig",
-            "loadAssignment");
+    /** Fields that only label a message. */
+    private static final Set<String> LABELS = Set.of("@type", "clusterName");
 
     /** Settings that affect key placement but that a topology cannot express, with a description of each effect. */
     private static final Map<String, String> UNSUPPORTED_EFFECTS = Map.of(
             "lbSubsetConfig", "requests with metadata go to a subset of the endpoints",
             "outlierDetection", "while an endpoint is ejected, Envoy redistributes its keys to the others",
-            "clusterType", "an extension determines the endpoints",
+            "resolverName", "the resolver determines the address that Envoy hashes",
             "namedEndpoints", "this field can define more endpoints",
             "loadBalancerEndpoints", "this field can define more endpoints",
             "ledsClusterLocalityConfig", "this field can define more endpoints");
@@ -52,16 +44,25 @@ final class EnvoyImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        Value root = source.isJson() ? source.parseJson() : source.parseYaml();
+        Value root = FieldTracker.track(source.isJson() ? source.parseJson() : source.parseYaml());
         EnvoyRedisFilters redis = new EnvoyRedisFilters(root);
         List<Pool> pools = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        for (Value cluster : clusters(root)) {
+        List<Value> clusters = clusters(root);
+        for (Value cluster : clusters) {
             Pool pool = importCluster(cluster.mapping("a cluster"), redis);
             if (!names.add(pool.name())) {
                 throw cluster.place().error("cluster " + Formatting.quoted(pool.name()) + " was given twice");
             }
             pools.add(pool);
+        }
+        // Clusters can share a filter, so its unread fields are known only now.
+        for (int i = 0; i < pools.size(); i++) {
+            Pool pool = pools.get(i);
+            if (!pool.isUnsupported()) {
+                reportUnreadFields(pool, clusters.get(i));
+                redis.referrers(pool.name()).forEach(referrer -> reportUnreadFields(pool, referrer));
+            }
         }
         Mapping cdsConfig = root instanceof Mapping top
                 ? ConfigFields.mapping(ConfigFields.mapping(top, "dynamic_resources"), "cds_config")
@@ -123,7 +124,6 @@ final class EnvoyImporter {
                                             + " into its cluster as load_assignment");
         }
         Pool pool = new Pool(name.text(), cluster.place());
-        reportUnusedFields(pool, cluster, IMPORTED_FIELDS);
         ConfigToken extension = ConfigFields.scalar(ConfigFields.mapping(cluster, "cluster_type"), "name");
         if (extension != null && extension.is("envoy.clusters.redis")) {
             pool.markUnsupported(
@@ -135,6 +135,7 @@ final class EnvoyImporter {
                                     .orElse(""));
             return pool;
         }
+        warnIfPresent(pool, cluster, "cluster_type", "an extension determines the endpoints");
         EnvoyPolicy policy = EnvoyPolicy.of(pool, cluster, redis.applyTo(pool, cluster));
         if (policy != null) {
             ConfigToken type = ConfigFields.enumValue(cluster, "type", TYPES);
@@ -143,11 +144,23 @@ final class EnvoyImporter {
         return pool;
     }
 
+    /** Warns that a field was ignored, if it is present. The warning covers the fields within it. */
+    static void warnIfPresent(Pool pool, @Nullable Mapping mapping, String field, String effect) {
+        Value value = mapping == null ? null : ConfigFields.find(mapping, field);
+        if (value != null) {
+            pool.warn(value.place(), field + " was ignored: " + effect);
+            FieldTracker.markRead(value);
+        }
+    }
+
     /**
      * Reports fields that are not imported: a warning for each that affects placement, and a single note for the rest.
      */
-    static void reportUnusedFields(Pool pool, @Nullable Mapping mapping, Set<String> importedFields) {
-        for (ConfigToken name : ConfigFields.unusedFields(mapping, importedFields)) {
+    private static void reportUnreadFields(Pool pool, Value value) {
+        for (ConfigToken name : FieldTracker.unreadAtAnyDepth(value)) {
+            if (LABELS.contains(ConfigFields.toCamelCase(name.text()))) {
+                continue;
+            }
             String effect = UNSUPPORTED_EFFECTS.get(ConfigFields.toCamelCase(name.text()));
             if (effect == null) {
                 pool.ignore(name);

@@ -5,7 +5,6 @@ import dev.clockwise.topology.document.Value;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,23 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param localityWeighted whether locality-weighted load balancing is enabled
  */
 record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
-
-    private static final Set<String> RING_HASH_FIELDS = Set.of(
-            "@type",
-            "minimumRingSize",
-            "maximumRingSize",
-            "hashFunction",
-            "useHostnameForHashing",
-            "hashBalanceFactor",
-            "consistentHashingLbConfig",
-            "localityWeightedLbConfig");
-
-    private static final Set<String> MAGLEV_FIELDS =
-            Set.of("@type", "tableSize", "consistentHashingLbConfig", "localityWeightedLbConfig");
-
-    private static final Set<String> HASHING_FIELDS = Set.of("useHostnameForHashing", "hashBalanceFactor");
-
-    private static final Set<String> COMMON_FIELDS = Set.of("consistentHashingLbConfig", "localityWeightedLbConfig");
 
     /** The load balancing policy names, indexed by protobuf enum number; 4 is reserved. */
     private static final List<String> POLICIES =
@@ -92,6 +74,7 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         for (Value entry : ConfigFields.items(policies, "policies")) {
             Mapping extension = ConfigFields.mapping(entry.mapping("a policy"), "typed_extension_config");
             Mapping config = ConfigFields.mapping(extension, "typed_config");
+            ConfigToken unused = ConfigFields.scalar(extension, "name"); // only a label
             ConfigToken type = ConfigFields.scalar(config, "@type");
             String name = type == null ? "" : type.text();
             if (name.endsWith("ring_hash.v3.RingHash")) {
@@ -115,7 +98,6 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
     private static void useRingHash(
             Pool pool, @Nullable Mapping config, List<String> hashes, boolean behindRedisProxy) {
         pool.setDialect(behindRedisProxy ? "envoy-redis-ring-hash" : "envoy-ring-hash");
-        EnvoyImporter.reportUnusedFields(pool, config, RING_HASH_FIELDS);
         readSize(pool, config, "minimum_ring_size", 1, 8_388_608);
         readSize(pool, config, "maximum_ring_size", 1, 8_388_608);
         ConfigToken hash = ConfigFields.enumValue(config, "hash_function", hashes);
@@ -127,7 +109,6 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
 
     private static void useMaglev(Pool pool, @Nullable Mapping config, boolean behindRedisProxy) {
         pool.setDialect(behindRedisProxy ? "envoy-redis-maglev" : "envoy-maglev");
-        EnvoyImporter.reportUnusedFields(pool, config, MAGLEV_FIELDS);
         readSize(pool, config, "table_size", 2, 5_000_011);
     }
 
@@ -146,9 +127,6 @@ record EnvoyPolicy(boolean useHostname, boolean localityWeighted) {
         }
         Mapping commonHashing = ConfigFields.mapping(common, "consistent_hashing_lb_config");
         Mapping policyHashing = ConfigFields.mapping(config, "consistent_hashing_lb_config");
-        EnvoyImporter.reportUnusedFields(pool, common, COMMON_FIELDS);
-        EnvoyImporter.reportUnusedFields(pool, commonHashing, HASHING_FIELDS);
-        EnvoyImporter.reportUnusedFields(pool, policyHashing, HASHING_FIELDS);
         for (Mapping entry : new Mapping[] {commonHashing, policyHashing, config}) {
             ConfigToken factor = ConfigFields.scalar(entry, "hash_balance_factor");
             if (factor != null && !factor.is("0")) {

@@ -34,8 +34,8 @@ final class EnvoyRedisFilters {
 
     private final Map<String, List<ClusterUse>> uses = new HashMap<>();
 
-    /** The first location at which each cluster is referenced outside a Redis filter. */
-    private final Map<String, Place> otherUses = new HashMap<>();
+    /** The routes and filters other than Redis filters that refer to each cluster. */
+    private final Map<String, List<Mapping>> otherUses = new HashMap<>();
 
     private final boolean usesLds;
 
@@ -54,8 +54,12 @@ final class EnvoyRedisFilters {
                 return;
             }
             if (mapping.find("cluster") instanceof Scalar name
-                    && mapping.find("id") == null) { // skips the bootstrap "node" section, which has an id
-                otherUses.putIfAbsent(name.text(), name.place());
+                    && FieldTracker.peek(mapping, "id")
+                            == null) { // skips the bootstrap "node" section, which has an id
+                otherUses
+                        .computeIfAbsent(name.text(), unused -> new ArrayList<>())
+                        .add(mapping);
+                FieldTracker.markRead(ConfigFields.find(mapping, "hash_policy")); // EnvoyPolicy adds a note on it
             }
             mapping.fields().values().forEach(field -> visit(field.value()));
         }
@@ -64,8 +68,8 @@ final class EnvoyRedisFilters {
     /** Recognizes the filter by its fields, because its name and type vary between Envoy versions. */
     private static boolean isRedisFilter(Mapping mapping) {
         return ConfigFields.find(mapping, "prefix_routes") != null
-                || (mapping.find("settings") instanceof Mapping settings
-                        && ConfigFields.find(settings, "op_timeout") != null);
+                || (FieldTracker.peek(mapping, "settings") instanceof Mapping settings
+                        && FieldTracker.peek(settings, "op_timeout") != null);
     }
 
     private void addFilter(Mapping filter) {
@@ -109,7 +113,8 @@ final class EnvoyRedisFilters {
      */
     boolean applyTo(Pool pool, Mapping cluster) {
         List<ClusterUse> clusterUses = uses.getOrDefault(pool.name(), List.of());
-        Place otherUse = otherUses.get(pool.name());
+        List<Mapping> others = otherUses.get(pool.name());
+        Place otherUse = others == null ? null : others.get(0).placeOf("cluster");
         if (clusterUses.isEmpty() && (otherUse != null || !looksLikeRedis(cluster))) {
             if (otherUse == null && usesLds) {
                 pool.warn(
@@ -138,6 +143,13 @@ final class EnvoyRedisFilters {
         return true;
     }
 
+    /** Returns the filters and routes that refer to a cluster. */
+    Stream<Mapping> referrers(String cluster) {
+        return Stream.concat(
+                uses.getOrDefault(cluster, List.of()).stream().map(ClusterUse::filter),
+                otherUses.getOrDefault(cluster, List.of()).stream());
+    }
+
     /** Describes the Clockwise setting that is closest to the {@code read_policy} of a cluster's filter, if it has one. */
     Optional<String> readPolicyAdvice(String cluster) {
         return uses.getOrDefault(cluster, List.of()).stream()
@@ -157,7 +169,7 @@ final class EnvoyRedisFilters {
         return redisProtocolOptions(cluster) != null
                 || anyScalarMatches(ConfigFields.find(cluster, "name"), name -> name.matches("(?is).*(redis|valkey).*"))
                 || anyScalarMatches(
-                        ConfigFields.find(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
+                        FieldTracker.peek(cluster, "health_checks"), text -> text.contains("health_checkers.redis"))
                 || anyScalarMatches(ConfigFields.find(cluster, "load_assignment"), port -> port.matches("6379|6380"));
     }
 
@@ -191,17 +203,20 @@ final class EnvoyRedisFilters {
         if (use.hasOtherClusters) {
             pool.warn(use.location, "prefix_routes was ignored: the routes send some keys to other clusters");
         }
-        ConfigToken prefix = ConfigFields.scalar(use.route, "prefix");
-        if (prefix != null && ConfigFields.isTrue(use.route, "remove_prefix")) {
+        ConfigToken prefix =
+                ConfigFields.isTrue(use.route, "remove_prefix") ? ConfigFields.scalar(use.route, "prefix") : null;
+        if (prefix != null) {
             pool.warn(
                     prefix.location(),
                     "remove_prefix was ignored: Envoy removes " + Formatting.quoted(prefix.text())
                             + " from a key before hashing it");
         }
-        warnIfPresent(pool, use.route, "key_formatter", "Envoy hashes the reformatted key");
-        warnIfPresent(pool, use.route, "read_command_policy", "reads and writes go to different clusters");
+        noteMirrors(pool, use.route);
+        EnvoyImporter.warnIfPresent(pool, use.route, "key_formatter", "Envoy hashes the reformatted key");
+        EnvoyImporter.warnIfPresent(
+                pool, use.route, "read_command_policy", "reads and writes go to different clusters");
         if (ConfigFields.isTrue(ConfigFields.mapping(use.filter, "settings"), "enable_redirection")) {
-            warnIfPresent(
+            EnvoyImporter.warnIfPresent(
                     pool,
                     ConfigFields.mapping(use.filter, "settings"),
                     "enable_redirection",
@@ -209,20 +224,25 @@ final class EnvoyRedisFilters {
         }
     }
 
-    private static void warnIfPresent(Pool pool, @Nullable Mapping mapping, String field, String effect) {
-        Value value = mapping == null ? null : ConfigFields.find(mapping, field);
-        if (value != null) {
-            pool.warn(value.place(), field + " was ignored: " + effect);
+    private static void noteMirrors(Pool pool, Mapping route) {
+        for (Value mirror : ConfigFields.items(route, "request_mirror_policy")) {
+            ConfigToken target = cluster(mirror.mapping("a mirror"));
+            pool.note(
+                    mirror.place(),
+                    "request_mirror_policy was ignored: Envoy copies commands to "
+                            + (target == null ? "another cluster" : "cluster " + Formatting.quoted(target.text()))
+                            + ", but clockwise up does not");
+            FieldTracker.markRead(mirror);
         }
     }
 
     private static void readConnection(Pool pool, Mapping cluster) {
         if (anyScalarMatches(
-                ConfigFields.find(cluster, "transport_socket"),
+                FieldTracker.peek(cluster, "transport_socket"),
                 text -> text.endsWith("tls") || text.endsWith("TlsContext"))) {
             pool.mapAddresses(server -> "rediss://" + server);
         }
-        warnIfPresent(
+        EnvoyImporter.warnIfPresent(
                 pool,
                 redisProtocolOptions(cluster),
                 "auth_password",

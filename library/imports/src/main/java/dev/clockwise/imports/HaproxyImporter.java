@@ -293,6 +293,8 @@ final class HaproxyImporter {
                         settings.cookie.location(),
                         "the \"cookie\" directive was ignored: a request with the cookie goes to that"
                                 + " cookie's server, regardless of the hash");
+            } else if (settings.cookie != null) {
+                finished.ignore(settings.cookie);
             }
         }
 
@@ -325,10 +327,16 @@ final class HaproxyImporter {
         /** Adds the attribute that the server's {@code hash-key} option hashes. */
         private static Node withHashKey(Pool pool, HaproxyServer server, Node node) {
             ConfigToken key = server.options().hashKey;
+            ConfigToken guid = server.options().guid;
+            if (guid != null && (key == null || !key.is("guid"))) {
+                pool.ignore(guid.location(), "guid");
+            }
+            if (key != null && !pool.hasDialect("haproxy-consistent")) {
+                pool.ignore(key.location(), "hash-key");
+            }
             if (key == null || key.text().startsWith("id")) {
                 return node;
             }
-            ConfigToken guid = server.options().guid;
             Matcher address = IPV4.matcher(server.address().text());
             if (key.is("guid") && guid != null) {
                 return server.location().check(() -> node.withAttribute("guid", guid.text()));

@@ -30,10 +30,10 @@ final class McrouterImporter {
 
     private static final Set<String> WEIGHTED_FUNCTIONS = Set.of("WeightedCh3", "WeightedRendezvous");
     private static final Set<String> TAG_HASHING_FUNCTIONS = Set.of("Rendezvous", "WeightedRendezvous");
-    private static final Set<String> IMPORTED_FIELDS = Set.of("servers", "weights", "tags", "name");
 
     /** Pool settings that do not affect placement. */
     private static final Set<String> IGNORED_FIELDS = Set.of(
+            "name",
             "protocol",
             "serverTimeout",
             "connectTimeout",
@@ -58,7 +58,7 @@ final class McrouterImporter {
     }
 
     static List<Pool> read(ConfigText source) {
-        Mapping root = source.parseJson().mapping("a configuration");
+        Mapping root = FieldTracker.track(source.parseJson()).mapping("a configuration");
         if (root.find("macros") != null || root.find("consts") != null || isMacro(root.find("pools"))) {
             throw root.place()
                     .error("macros are not supported: import the configuration after mcrouter has expanded them");
@@ -74,6 +74,7 @@ final class McrouterImporter {
             });
         }
         routes.inlinePools().forEach((name, mapping) -> imported.add(importPool(name, mapping, routes)));
+        FieldTracker.unread(root).forEach(field -> imported.forEach(pool -> pool.ignore(field)));
         return imported;
     }
 
@@ -83,10 +84,12 @@ final class McrouterImporter {
 
     private static Pool importPool(ConfigToken name, Mapping settings, McrouterRoutes routes) {
         Pool pool = new Pool(name.text(), name.location());
-        McrouterRoutes.reportUnusedFields(pool, settings, IMPORTED_FIELDS, IGNORED_FIELDS);
         PoolUse use = routes.resolveUse(pool, name);
         if (use != null) {
             chooseRule(pool, settings, use);
+        }
+        if (!pool.isUnsupported()) {
+            McrouterRoutes.reportUnreadFields(pool, settings, IGNORED_FIELDS);
         }
         return pool;
     }
@@ -125,6 +128,9 @@ final class McrouterImporter {
                 TAG_HASHING_FUNCTIONS.contains(function) ? tags : null);
         if (weights != null && !WEIGHTED_FUNCTIONS.contains(function)) {
             pool.note(weights.place(), "weights have no effect with the hash function " + function);
+        }
+        if (tags != null && !TAG_HASHING_FUNCTIONS.contains(function)) {
+            pool.note(tags.place(), "tags have no effect with the hash function " + function);
         }
     }
 

@@ -61,13 +61,17 @@ final class McrouterRoutes {
     /** The default hash function of a HashRoute. A PoolRoute's default depends on its pool. */
     private static final String CH3 = "Ch3";
 
-    /** The route and hash fields that are imported. */
-    private static final Set<String> IMPORTED_FIELDS =
-            Set.of("type", "pool", "hash", "children", "hashFunc", "salt", "weights", "tags", "name");
-
     /** Route fields that do not affect placement. */
     private static final Set<String> IGNORED_FIELDS = Set.of(
-            "asynclog", "dynamicStats", "maxOutstanding", "priority", "rates", "shadowPolicy", "shadows", "slowWarmup");
+            "asynclog",
+            "dynamicStats",
+            "maxOutstanding",
+            "name",
+            "priority",
+            "rates",
+            "shadowPolicy",
+            "shadows",
+            "slowWarmup");
 
     /** Routes that change a key before a pool hashes it. */
     private static final List<String> KEY_MODIFYING_ROUTES =
@@ -126,8 +130,8 @@ final class McrouterRoutes {
                         "this route was ignored, because its hash, salt, weights or tags differ from"
                                 + " those of the pool's first route");
             }
+            use.mappings.forEach(mapping -> reportUnreadFields(pool, mapping, IGNORED_FIELDS));
         }
-        poolUses.get(0).mappings.forEach(mapping -> reportUnusedFields(pool, mapping, IMPORTED_FIELDS, IGNORED_FIELDS));
         return poolUses.get(0);
     }
 
@@ -135,8 +139,8 @@ final class McrouterRoutes {
      * Reports fields that are not imported: a single note for those known to be irrelevant, and a warning for each
      * other field.
      */
-    static void reportUnusedFields(Pool pool, Mapping mapping, Set<String> importedFields, Set<String> ignoredFields) {
-        for (ConfigToken name : ConfigFields.unusedFields(mapping, importedFields)) {
+    static void reportUnreadFields(Pool pool, Mapping mapping, Set<String> ignoredFields) {
+        for (ConfigToken name : FieldTracker.unread(mapping)) {
             if (ignoredFields.contains(ConfigFields.toCamelCase(name.text()))) {
                 pool.ignore(name);
             } else {
@@ -185,7 +189,7 @@ final class McrouterRoutes {
         if (type != null && type.is("HashRoute")) {
             Value children = route.find("children");
             if (children instanceof Scalar scalar && scalar.text().startsWith("Pool|")) {
-                PoolUse use = resolveUse(route, route);
+                PoolUse use = resolveUse(route, route, List.of(route));
                 ConfigToken function = use.function == null ? new ConfigToken(CH3, route.place()) : use.function;
                 add(
                         scalar.text().substring("Pool|".length()),
@@ -209,15 +213,24 @@ final class McrouterRoutes {
             throw route.place().error("a PoolRoute must have a pool");
         }
         ConfigToken name = pool instanceof Mapping mapping ? nameOf(mapping) : ConfigToken.of(pool, "pool");
-        if (pool instanceof Mapping mapping && mapping.find("servers") != null) {
-            inlinePools.put(name, mapping);
+        List<Mapping> mappings = new ArrayList<>(List.of(route));
+        if (pool instanceof Mapping mapping) {
+            if (mapping.find("servers") == null) {
+                mappings.add(mapping);
+            } else {
+                inlinePools.put(name, mapping);
+            }
         }
         Value hash = route.find("hash");
-        PoolUse use = hash instanceof Scalar scalar
-                ? new PoolUse(scalar.place(), ConfigToken.of(scalar), List.of(route))
-                : hash == null
-                        ? new PoolUse(route.place(), null, List.of(route))
-                        : resolveUse(route, hash.mapping("hash"));
+        PoolUse use;
+        if (hash == null) {
+            use = new PoolUse(route.place(), null, mappings);
+        } else if (hash instanceof Scalar scalar) {
+            use = new PoolUse(scalar.place(), ConfigToken.of(scalar), mappings);
+        } else {
+            mappings.add(hash.mapping("hash"));
+            use = resolveUse(route, hash.mapping("hash"), mappings);
+        }
         add(name.text(), use);
     }
 
@@ -229,14 +242,14 @@ final class McrouterRoutes {
         return ConfigToken.of(name, "name");
     }
 
-    private static PoolUse resolveUse(Mapping route, Mapping hash) {
+    private static PoolUse resolveUse(Mapping route, Mapping hash, List<Mapping> mappings) {
         return new PoolUse(
                 route.place(),
                 ConfigFields.scalar(hash, "hash_func"),
                 ConfigFields.scalar(hash, "salt"),
                 hash.find("weights"),
                 hash.find("tags"),
-                route.equals(hash) ? List.of(route) : List.of(route, hash));
+                mappings);
     }
 
     private void add(String pool, PoolUse use) {

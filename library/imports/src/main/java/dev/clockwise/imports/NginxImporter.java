@@ -319,6 +319,8 @@ final class NginxImporter {
                     server.location(),
                     "with the \"resolve\" parameter, nginx uses round robin across all DNS addresses of " + name
                             + ", but the server is imported as one node");
+        } else if (options.contains("resolve")) {
+            pool.ignore(server.location(), "resolve");
         }
     }
 }

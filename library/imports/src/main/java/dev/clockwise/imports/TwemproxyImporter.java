@@ -51,6 +51,11 @@ final class TwemproxyImporter {
                     pool.location(),
                     "a top-level \"pools\" field indicates a fork, such as bitleak/twemproxy: assuming"
                             + " that the fork places keys as twemproxy does"));
+            root.fields().forEach((name, field) -> {
+                if (!name.equals("pools")) {
+                    pools.forEach(pool -> pool.ignore(field.name(), name));
+                }
+            });
             return pools;
         }
         if (!containsPools(root)) {
