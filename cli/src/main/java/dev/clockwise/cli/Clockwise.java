@@ -38,10 +38,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -80,7 +82,8 @@ public final class Clockwise implements Runnable {
     }
 
     /** Runs the command on {@code terminal} and returns its exit code. */
-    static int run(Terminal terminal, String... arguments) {
+    static int run(Terminal terminal, String... typed) {
+        String[] arguments = withHelpAsOption(typed);
         StringWriter help = new StringWriter(); // buffered because picocli ignores write errors
         CommandLine command = buildCommandLine(terminal, new PrintWriter(help), arguments);
         int code;
@@ -99,6 +102,26 @@ public final class Clockwise implements Runnable {
         }
         terminal.error().flush();
         return code;
+    }
+
+    /** Rewrites {@code help COMMAND} as {@code COMMAND --help}, also for the subcommands of {@code topology}. */
+    private static String[] withHelpAsOption(String[] arguments) {
+        int commandIndex = arguments.length > 1 && arguments[0].equals("topology") ? 1 : 0;
+        if (arguments.length == 0 || !arguments[commandIndex].equals("help")) {
+            return arguments;
+        }
+        return Stream.concat(Stream.of(arguments).filter(word -> !word.matches("help|--help|-h")), Stream.of("--help"))
+                .toArray(String[]::new);
+    }
+
+    /** Runs the parsed command. With {@code --help}, picocli would ignore an unknown command. */
+    private static int execute(ParseResult parsed) {
+        for (CommandLine command : parsed.asCommandLineList()) {
+            if (unknownCommand(command, command.getUnmatchedArguments()).isPresent()) {
+                throw new UnmatchedArgumentException(command, command.getUnmatchedArguments());
+            }
+        }
+        return new CommandLine.RunLast().execute(parsed);
     }
 
     /**
@@ -156,6 +179,7 @@ public final class Clockwise implements Runnable {
         HelpFormatter.configure(root, terminal.columns());
         root.setColorScheme(CommandLine.Help.defaultColorScheme(
                 terminal.stdoutIsTty() ? CommandLine.Help.Ansi.AUTO : CommandLine.Help.Ansi.OFF));
+        root.setExecutionStrategy(Clockwise::execute);
         root.setParameterExceptionHandler(
                 (error, parsed) -> reportError(terminal, error.getCommandLine(), error, arguments));
         root.setExecutionExceptionHandler((thrown, command, parsed) -> {
@@ -210,6 +234,7 @@ public final class Clockwise implements Runnable {
         String commandName = command.getCommandSpec().qualifiedName();
         Optional<String> replacement = thrown instanceof UnmatchedArgumentException unmatched
                 ? RemovedArguments.message(commandName, unmatched.getUnmatched())
+                        .or(() -> OptionSynonyms.message(command.getCommandSpec(), unmatched.getUnmatched()))
                         .or(() -> unknownCommand(command, unmatched.getUnmatched()))
                 : Optional.empty();
         if (replacement.isPresent()) {

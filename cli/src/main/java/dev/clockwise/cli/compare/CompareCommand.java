@@ -108,7 +108,7 @@ public final class CompareCommand extends ReportCommand {
         if (added == null) {
             return new Scenario(defaults.topology(), defaults.addedNode(), removedNodeId);
         }
-        Node addedNode = requireSingle("--add", NodeLists.parseNewNodes("--add", List.of(added), before));
+        Node addedNode = requireSingle("--add", NodeLists.parseNewNodes("--add", List.of(added), before, terminal));
         if (before.node(addedNode.id()).isPresent()) {
             throw new CliException("--add: node \"" + addedNode.id() + "\" is already in the topology");
         }

@@ -56,11 +56,12 @@ public final class NodeLists {
         }
         List<Node> nodes = items.stream().map(item -> parseNode(option, item)).toList();
         typo.ifPresent(text -> terminal.warn("warning: " + text));
+        warnIfCount(option, list, terminal);
         return nodes;
     }
 
     /** Parses the nodes to add. A new id may contain a separator-like character only if an existing id does too. */
-    public static List<Node> parseNewNodes(String option, List<String> lists, Topology topology) {
+    public static List<Node> parseNewNodes(String option, List<String> lists, Topology topology, Terminal terminal) {
         List<Node> nodes = new ArrayList<>();
         for (String list : lists) {
             List<String> items = split(option, list);
@@ -73,7 +74,21 @@ public final class NodeLists {
             }
             items.forEach(item -> nodes.add(parseNode(option, item)));
         }
+        if (lists.size() == 1
+                && topology.nodes().stream().noneMatch(node -> node.id().matches("[0-9]+"))) {
+            warnIfCount(option, lists.get(0), terminal);
+        }
         return nodes;
+    }
+
+    /** Warns about a list that is a single number, which was probably meant as a count. */
+    private static void warnIfCount(String option, String list, Terminal terminal) {
+        String id = Whitespace.strip(list);
+        if (id.matches("[0-9]+")) {
+            terminal.warn("warning: " + option + " " + id + " is one node with the id \"" + id
+                    + "\", not a number of nodes: list the ids, as in " + option + " node-1,node-2, or write " + id
+                    + "=1 if that id is intended");
+        }
     }
 
     /** Parses lists of node ids or addresses, without checking that the nodes exist. */

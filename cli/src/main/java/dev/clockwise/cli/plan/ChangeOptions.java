@@ -167,7 +167,7 @@ public final class ChangeOptions {
     }
 
     private Topology applyNodeChanges(Topology topology, Terminal terminal) {
-        List<Node> addedNodes = NodeLists.parseNewNodes("--add", added, topology);
+        List<Node> addedNodes = NodeLists.parseNewNodes("--add", added, topology, terminal);
         List<String> removedIds = NodeLists.parseNames("--remove", removed, topology);
         requireDistinct("--add", addedNodes.stream().map(Node::id));
         requireDistinct("--remove", removedIds.stream());
