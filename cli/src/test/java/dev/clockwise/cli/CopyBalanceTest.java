@@ -67,6 +67,28 @@ class CopyBalanceTest {
     }
 
     @Test
+    void placementThatConcentratesCopiesIsBlamedAndReplaced() throws IOException {
+        writeTopology("maglev", 3, "aabbccaabbcc");
+        assertThat(run(1, "check --json").text())
+                .contains("uneven-copies", "the maglev placement", "clockwise compare")
+                .doesNotContain("the same total weight");
+        JsonNode compared = run(0, "compare --json").json();
+        assertThat(compared.at("/advice/keep").asBoolean()).isFalse();
+        assertThat(compared.at("/advice/reason").asString()).containsPattern("has 1\\.[2-9].. for stored copies");
+        assertThat(compared.get("placements").findValues("storedCopies")).hasSameSizeAs(compared.get("placements"));
+    }
+
+    @Test
+    void zonesThatConcentrateCopiesAreNotHeldAgainstThePlacement() throws IOException {
+        writeTopology("slots", 3, "aaaabbbbc");
+        assertThat(run(1, "check --json").text())
+                .contains("the same total weight")
+                .doesNotContain("the slots placement");
+        assertThat(run(0, "compare").text())
+                .contains("COPIES", "Advice: keep", "stored copies have max/mean 3.000", "zones or weights");
+    }
+
+    @Test
     void samplingErrorIsNotAFinding() throws IOException {
         writeTopology("rendezvous", 3, "abc".repeat(10));
         assertThat(findings(" --balance 1.001")).doesNotContain("uneven-copies");

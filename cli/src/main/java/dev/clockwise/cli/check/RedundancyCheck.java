@@ -33,7 +33,7 @@ final class RedundancyCheck implements Check {
                             stored.describe(node),
                             node.ratio().toDouble(),
                             input.balanceLimit(),
-                            stored.remedy())));
+                            stored.remedy(input.maxBalanceRatio(), input.compareCommand()))));
         }
         int servers = ServerGroups.of(input.balance()).size();
         if (copies > 1 && servers < active.size()) {

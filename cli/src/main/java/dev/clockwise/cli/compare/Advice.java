@@ -5,12 +5,14 @@ import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.NativeRule;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -65,7 +67,9 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
                             row.candidate().isPlanned() && evaluator.hasCurrentType(row) && evaluator.isIdeal(row),
                     Evaluator::explainReplan),
             new Criterion(
-                    (evaluator, row) -> evaluator.hasNumberedShards() && hasType(row, evaluator.numberedType()),
+                    (evaluator, row) -> evaluator.hasNumberedShards()
+                            && hasType(row, evaluator.numberedType())
+                            && evaluator.isBalanced(row),
                     Evaluator::explainJump),
             new Criterion(
                     (evaluator, row) -> evaluator.hasFewNodes() && hasType(row, RENDEZVOUS) && evaluator.isIdeal(row),
@@ -101,7 +105,9 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
                 ComparisonRow choice = row.get();
                 return new Advice(
                         choice,
-                        criterion.explanation.apply(evaluator, choice) + evaluator.describeReplicas(),
+                        criterion.explanation.apply(evaluator, choice)
+                                + evaluator.describeCopies(choice)
+                                + evaluator.describeReplicas(),
                         evaluator.migrationShare(choice));
             }
         }
@@ -133,9 +139,19 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         private final PlacementComparison comparison;
         private final Thresholds thresholds;
 
+        /** The imbalance of copies that no placement avoids; see {@link StoredCopies#layoutRatio}. */
+        private final double layoutRatio;
+
         Evaluator(PlacementComparison comparison, Thresholds thresholds) {
             this.comparison = comparison;
             this.thresholds = thresholds;
+            this.layoutRatio = comparison.rows().stream()
+                    .map(ComparisonRow::copies)
+                    .filter(Objects::nonNull)
+                    .filter(copies -> copies.minMaxOverMean() > thresholds.maxRatio())
+                    .findFirst()
+                    .map(copies -> copies.layoutRatio(thresholds.maxRatio()))
+                    .orElse(1.0);
         }
 
         int activeNodeCount() {
@@ -148,7 +164,12 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
 
         boolean isBalanced(ComparisonRow row) {
             return row.maxOverMean() <= thresholds.maxRatio()
+                    && hasEvenCopies(row)
                     && ratioAfterFailure(row) <= thresholds.maxRatio() + thresholds.failureMargin();
+        }
+
+        private boolean hasEvenCopies(ComparisonRow row) {
+            return row.copies() == null || row.copies().minMaxOverMean() <= thresholds.maxRatio() * layoutRatio;
         }
 
         /** Returns the worst max/mean after a single node failure, or 0 if unknown. */
@@ -268,6 +289,9 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             if (current.maxOverMean() > thresholds.maxRatio()) {
                 return "has " + Formatting.ratio(current.maxOverMean());
             }
+            if (current.copies() != null && !hasEvenCopies(current)) {
+                return "has " + Formatting.ratio(current.copies().balance().maxOverMean()) + " for stored copies";
+            }
             if (!isBalanced(current)) {
                 return "has " + Formatting.ratio(ratioAfterFailure(current)) + " after a node failure";
             }
@@ -312,6 +336,14 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         String explainBestBalanced(ComparisonRow row) {
             return describeBalance(row) + ", the best among the placements with minimal movement; none is within "
                     + thresholds.maxRatio();
+        }
+
+        String describeCopies(ComparisonRow row) {
+            return row.copies() == null
+                    ? ""
+                    : "; stored copies have max/mean "
+                            + Formatting.ratio(row.copies().balance().maxOverMean())
+                            + (layoutRatio > 1 ? " (uneven zones or weights limit every placement)" : "");
         }
 
         String describeReplicas() {

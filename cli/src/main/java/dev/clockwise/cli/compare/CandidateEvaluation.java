@@ -8,6 +8,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.ComparisonRow.KeyCounts;
 import dev.clockwise.cli.compare.NodeRemovals.Removal;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.placement.Listing;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,9 +69,20 @@ final class CandidateEvaluation {
         KeyCounts keyCounts = withKeys
                 ? new KeyCounts(keyMovement.balanceBefore(), after == null ? null : keyMovement.moved())
                 : null;
+        int replicas = scenario.topology().replicas();
+        StoredCopies copies = replicas == 1 ? null : StoredCopies.of(placement, replicas);
         long bytes = placement.footprint().bytes();
         return new ComparisonRow(
-                candidate, balance, bytes, keyCounts, after != null, join, removals, failures, List.copyOf(errors));
+                candidate,
+                balance,
+                copies,
+                bytes,
+                keyCounts,
+                after != null,
+                join,
+                removals,
+                failures,
+                List.copyOf(errors));
     }
 
     private <T> @Nullable T tryCompute(String metric, Supplier<T> work) {

@@ -48,6 +48,7 @@ final class CompareJson {
                 .bool("own", row.isCurrent())
                 .bool("planned", row.candidate().isPlanned());
         json.object("balance", () -> json.balance(row.balance()));
+        json.objectOrNull("storedCopies", row.copies(), copies -> json.balance(copies.balance()));
         json.objectOrNull(
                 "counted",
                 row.keyCounts(),

@@ -5,6 +5,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.cli.compare.CompareReport.Skipped;
 import dev.clockwise.cli.compare.ComparisonRow.KeyCounts;
+import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.terminal.PanelTable;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
@@ -90,6 +91,9 @@ final class CompareText {
         panels.startPanel()
                 .column(">MAX/MEAN", row -> maxOverMean(row))
                 .column(">MIN/MEAN", row -> Formatting.ratio(row.balance().minOverMean()));
+        if (report.scenario().topology().replicas() > 1) {
+            panels.column(">COPIES", row -> formatCopies(row.copies()));
+        }
         if (report.keys() != null) {
             panels.column(
                             ">KEYS MAX",
@@ -106,6 +110,17 @@ final class CompareText {
     private static String maxOverMean(ComparisonRow row) {
         String mark = row.balance().method() == Method.EXACT ? "" : "~";
         return mark + Formatting.ratio(row.maxOverMean());
+    }
+
+    private static String formatCopies(@Nullable StoredCopies copies) {
+        return copies == null
+                ? NONE
+                : (isCounted(copies) ? "≈" : "")
+                        + Formatting.ratio(copies.balance().maxOverMean());
+    }
+
+    private static boolean isCounted(@Nullable StoredCopies copies) {
+        return copies != null && copies.balance().method() == Method.COUNTED;
     }
 
     private static Function<ComparisonRow, String> keyCountCell(Function<KeyCounts, String> formatter) {
@@ -196,6 +211,7 @@ final class CompareText {
     private void printLegend() {
         printLegendEntry("*", "current placement", row -> row.isCurrent());
         printLegendEntry("~", "expected value, not exact", row -> row.balance().method() != Method.EXACT);
+        printLegendEntry("≈", "counted over sample keys", row -> isCounted(row.copies()));
         printLegendEntry(
                 "°", "based on a sample of the nodes", row -> isSampled(row.failures()) || isSampled(row.removals()));
     }

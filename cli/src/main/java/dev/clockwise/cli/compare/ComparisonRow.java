@@ -1,6 +1,7 @@
 package dev.clockwise.cli.compare;
 
 import dev.clockwise.Balance;
+import dev.clockwise.cli.options.StoredCopies;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param candidate the placement
  * @param balance its node shares
+ * @param copies the distribution of all copies; null if each key has one copy
  * @param memoryBytes its memory use
  * @param keyCounts the results for the user's keys; null without {@code --keys}
  * @param canAddNode whether the placement accepts the added node
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ComparisonRow(
         Candidate candidate,
         Balance balance,
+        @Nullable StoredCopies copies,
         long memoryBytes,
         @Nullable KeyCounts keyCounts,
         boolean canAddNode,

@@ -96,7 +96,7 @@ final class PlanAnalysis {
                 .filter(node -> node.ratio().compareTo(before.balance().maxOverMean()) > 0)
                 .filter(node -> after.storedBy(node).compareTo(before.storedBy(node)) > 0)
                 .map(node -> "warning: after the change, " + after.describe(node) + ", and the limit is "
-                        + Formatting.ratio(MAX_COPY_RATIO) + ": " + after.remedy())
+                        + Formatting.ratio(MAX_COPY_RATIO) + ": " + after.remedy(MAX_COPY_RATIO, "clockwise compare"))
                 .findFirst()
                 .orElse(null);
     }

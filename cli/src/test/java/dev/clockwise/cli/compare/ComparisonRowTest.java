@@ -21,7 +21,7 @@ class ComparisonRowTest {
     private static ComparisonRow row(PlacementRule rule, @Nullable NodeMovement join) {
         Placement placement = Placement.of(TWO_NODES.withRule(rule));
         Candidate candidate = new Candidate("it", rule, false, "");
-        return new ComparisonRow(candidate, Balance.of(placement), 0, null, true, join, null, null, List.of());
+        return new ComparisonRow(candidate, Balance.of(placement), null, 0, null, true, join, null, null, List.of());
     }
 
     @Test
