@@ -58,5 +58,10 @@
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>
+    <fileSet>
+      <directory>target/apidocs</directory>
+      <outputDirectory>javadoc</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
   </fileSets>
 </assembly>

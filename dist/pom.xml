@@ -11,7 +11,7 @@
   <artifactId>clockwise</artifactId>
   <packaging>pom</packaging>
   <name>Clockwise archive</name>
-  <description>The release archive: the command-line tool, the manual and the examples.</description>
+  <description>The release archive: the command-line tool, the manual, the Javadoc and the examples.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -44,6 +44,71 @@
               <outputName>sbom.cdx</outputName>
               <skipNotDeployed>false</skipNotDeployed>
               <skipAttach>true</skipAttach>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- One Javadoc site for all library jars. The packages are those that the modules export. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>site</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>javadoc-no-fork</goal>
+            </goals>
+            <configuration>
+              <legacyMode>true</legacyMode>
+              <sourcepath>
+                ../library/core/src/main/java;../library/dialects/src/main/java;../library/topology/src/main/java;
+                ../library/imports/src/main/java;../library/spymemcached/src/main/java;
+                ../redis/wire/src/main/java;../redis/router/src/main/java
+              </sourcepath>
+              <sourceFileIncludes>
+                <include>dev/clockwise/*.java</include>
+                <include>dev/clockwise/hash/*.java</include>
+                <include>dev/clockwise/load/*.java</include>
+                <include>dev/clockwise/placement/*.java</include>
+                <include>dev/clockwise/planner/*.java</include>
+                <include>dev/clockwise/dialect/*.java</include>
+                <include>dev/clockwise/dialect/hash/*.java</include>
+                <include>dev/clockwise/difference/*.java</include>
+                <include>dev/clockwise/topology/*.java</include>
+                <include>dev/clockwise/topology/document/*.java</include>
+                <include>dev/clockwise/topology/file/*.java</include>
+                <include>dev/clockwise/topology/secret/*.java</include>
+                <include>dev/clockwise/topology/store/*.java</include>
+                <include>dev/clockwise/imports/*.java</include>
+                <include>dev/clockwise/spymemcached/*.java</include>
+                <include>dev/clockwise/wire/resp/*.java</include>
+                <include>dev/clockwise/router/*.java</include>
+                <include>dev/clockwise/router/cluster/*.java</include>
+                <include>dev/clockwise/router/fleet/*.java</include>
+                <include>dev/clockwise/router/health/*.java</include>
+                <include>dev/clockwise/router/node/*.java</include>
+              </sourceFileIncludes>
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>net.spy</groupId>
+                  <artifactId>spymemcached</artifactId>
+                  <version>${spymemcached.version}</version>
+                </additionalDependency>
+                <additionalDependency>
+                  <groupId>org.jspecify</groupId>
+                  <artifactId>jspecify</artifactId>
+                  <version>${jspecify.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
+              <!-- On the source path above, javadoc would find a module-info.java and require a module path. -->
+              <additionalOptions>-sourcepath .</additionalOptions>
+              <overview>${project.basedir}/overview.html</overview>
+              <doctitle>Clockwise ${project.version}</doctitle>
+              <windowtitle>Clockwise ${project.version}</windowtitle>
+              <bottom>Clockwise is licensed under the Apache License 2.0.</bottom>
+              <use>false</use>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -30,8 +30,16 @@
  * Partitions next = previous.rebalance(List.of("worker-1", "worker-2", "worker-3", "worker-4"));
  * }</pre>
  *
- * <p>For lookups that do not allocate, use an immutable {@link dev.clockwise.Placement}. To preview a change, use
- * {@link dev.clockwise.Movement} and {@link dev.clockwise.Balance}.
+ * <h2>Other types</h2>
+ *
+ * <ul>
+ *   <li>{@link dev.clockwise.RingChange} previews a change of members: whether a key moves, from where, and to where.
+ *   <li>{@link dev.clockwise.Placement} is the immutable mapping from a key to its owner and replicas.
+ *   <li>{@link dev.clockwise.Movement} and {@link dev.clockwise.Balance} report how many keys move, and how evenly they
+ *       are spread.
+ *   <li>{@link dev.clockwise.load.BoundedLoad} caps each node's load, and {@link dev.clockwise.load.BoundedRing} does
+ *       so for the members of a {@code HashRing}.
+ * </ul>
  */
 @SuppressWarnings({"module"}) // the qualified export names a module that is compiled later
 module dev.clockwise.core {
