@@ -240,6 +240,7 @@ class CompareCommandTest {
                             "own",
                             "planned",
                             "balance",
+                            "storedCopies",
                             "counted",
                             "join",
                             "leave",

@@ -5,7 +5,9 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.dialect.DialectRule;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.placement.EnumeratedArcs;
 import dev.clockwise.placement.ExpectedOwnership;
+import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.RingArcs;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotTableRule;
@@ -77,7 +79,8 @@ final class HashCheck implements Check {
         Share smallest = Collections.min(
                 input.activeShares().stream().map(Balance.NodeShare::ideal).toList());
         BigInteger values = valueCount(keyHash).multiply(smallest.numerator()).divide(smallest.denominator());
-        long minValues = input.placement().ownership() instanceof ExpectedOwnership
+        Ownership ownership = input.placement().ownership();
+        long minValues = ownership instanceof ExpectedOwnership || ownership instanceof EnumeratedArcs
                 ? MIN_RANDOM_VALUES_PER_NODE
                 : MIN_VALUES_PER_NODE;
         if (values.compareTo(BigInteger.valueOf(minValues)) >= 0) {

@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 
-/** Runs the contract tests for rendezvous, whose shares are expected values rather than exact. */
+/** Runs the contract tests for rendezvous, whose shares are exact only in a small space. */
 class RendezvousContractTest {
 
     abstract static class Contract extends PlacementContract {
@@ -24,17 +24,17 @@ class RendezvousContractTest {
         public PlacementRule rule() {
             return rule;
         }
-
-        @Override
-        public Set<Promise> broken() {
-            return EnumSet.of(Promise.ARCS, Promise.EXACT);
-        }
     }
 
     @Nested
     class Native extends Contract {
         Native() {
             super(PositionHash.NATIVE);
+        }
+
+        @Override
+        public Set<Promise> broken() {
+            return EnumSet.of(Promise.ARCS, Promise.EXACT);
         }
     }
 
