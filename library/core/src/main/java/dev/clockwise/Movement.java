@@ -75,7 +75,7 @@ public final class Movement {
      *   <li>{@link Method#EXACT} if they use the same key hash, and either both consist of arcs (rings, slots) or their
      *       owners repeat within 2^24 positions (modulo, maglev).
      *   <li>{@link Method#EXPECTED} if the key hashes differ, if either placement chooses owners pseudorandomly per key
-     *       (rendezvous, jump), or if the two are statistically independent (a ring and modulo).
+     *       (rendezvous or jump, with more than 2^20 positions), or if the two are statistically independent (a ring and modulo).
      *   <li>{@link Method#COUNTED} otherwise. This also applies if there are more than 2^22 node pairs, unless both
      *       placements consist of arcs and use the same key hash.
      * </ul>
@@ -360,7 +360,8 @@ public final class Movement {
     /**
      * Returns whether {@link #movedRanges} is available. That requires rings, slots or slot tables with the same key
      * hash of at most 64 bits, no {@link Sharding}, and no {@linkplain #withRenamed renamed} nodes. Jump, jumpback,
-     * rendezvous, maglev and modulo scatter the moving keys over all positions.
+     * rendezvous, maglev and modulo scatter the moving keys over all positions, so they have no ranges with the default key
+     * hash.
      */
     public boolean hasRanges() {
         return newIds.isEmpty() && SignedRanges.findObstacle(before, after).isEmpty();

@@ -79,11 +79,12 @@ final class PeriodicMovement {
     private Share[] shares(int groups, IntBinaryOperator groupOf) {
         long[] countsPerPeriod = countPositions(period, groups, groupOf);
         IntFunction<BigInteger> all = countBelow(before.space().size(), countsPerPeriod, groupOf);
-        IntFunction<BigInteger> positionsWithExtraValue = countBelow(measure.extraValues(), countsPerPeriod, groupOf);
+        IntFunction<BigInteger> beforeExtra = countBelow(measure.firstExtra(), countsPerPeriod, groupOf);
+        IntFunction<BigInteger> throughExtra = countBelow(measure.firstExtra().add(measure.extraValues()), countsPerPeriod, groupOf);
         Share[] shares = new Share[groups];
         for (int group = 0; group < groups; group++) {
             KeyMeasure.Tally accumulator = measure.tally();
-            accumulator.add(all.apply(group), positionsWithExtraValue.apply(group));
+            accumulator.add(all.apply(group), throughExtra.apply(group).subtract(beforeExtra.apply(group)));
             shares[group] = accumulator.share();
         }
         return shares;

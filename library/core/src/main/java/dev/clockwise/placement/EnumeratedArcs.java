@@ -34,10 +34,7 @@ public final class EnumeratedArcs implements Arcs {
     /** Returns the ownership as arcs if it is computed per position and keys reach few positions, and else as is. */
     static Ownership ifSmall(Ownership ownership, PositionHash keyHash) {
         BigInteger reachable = KeyMeasure.reachablePositions(keyHash);
-        // KeyMeasure assumes that a hash with too few values fills the lowest positions, which a signed one does not.
-        boolean isMeasurable = reachable.compareTo(keyHash.range()) <= 0;
         return ownership instanceof ExpectedOwnership computed
-                        && isMeasurable
                         && reachable.compareTo(MAX_POSITIONS) <= 0
                 ? new EnumeratedArcs(computed, reachable.intValueExact())
                 : ownership;

@@ -11,17 +11,21 @@ import java.math.BigInteger;
  * <p>If a hash with H values is reduced modulo a space of M positions, each position below H mod M receives ⌊H/M⌋ + 1
  * values and every other position ⌊H/M⌋. If H is a multiple of M, as with the default key hash, all positions are
  * equally likely. Otherwise the shares reflect the modulo bias, including the case H &lt; M, in which only the
- * positions below H receive keys. Immutable and thread-safe.
+ * first H positions receive keys. A signed hash starts counting at position M/2 instead of 0. Immutable and thread-safe.
  */
 public final class KeyMeasure {
 
     private final BigInteger valuesPerPosition;
     private final BigInteger totalValues;
-    /** Positions below this receive one extra hash value. */
+    /** The number of consecutive positions that receive one extra hash value. */
     private final BigInteger extraValues;
 
-    private KeyMeasure(BigInteger valuesPerPosition, BigInteger extraValues, BigInteger totalValues) {
+    private final BigInteger firstExtra;
+
+    private KeyMeasure(
+            BigInteger valuesPerPosition, BigInteger firstExtra, BigInteger extraValues, BigInteger totalValues) {
         this.valuesPerPosition = valuesPerPosition;
+        this.firstExtra = firstExtra;
         this.extraValues = extraValues;
         this.totalValues = totalValues;
     }
@@ -30,9 +34,11 @@ public final class KeyMeasure {
     public static KeyMeasure of(PositionHash keyHash) {
         BigInteger size = keyHash.space().size();
         BigInteger[] division = keyHash.range().divideAndRemainder(size);
+        // With a signed hash, H and M are powers of two. A remainder is then at most M/2, and never wraps around.
+        BigInteger firstExtra = keyHash.position(BigInteger.ZERO).toBigInteger();
         return division[1].signum() == 0
-                ? new KeyMeasure(BigInteger.ONE, BigInteger.ZERO, size)
-                : new KeyMeasure(division[0], division[1], keyHash.range());
+                ? new KeyMeasure(BigInteger.ONE, BigInteger.ZERO, BigInteger.ZERO, size)
+                : new KeyMeasure(division[0], firstExtra, division[1], keyHash.range());
     }
 
     /**
@@ -44,14 +50,19 @@ public final class KeyMeasure {
         return keyHash.isSigned() ? size : size.min(keyHash.range());
     }
 
-    /** Returns the share of keys for a number of positions, given how many of them are below {@link #extraValues()}. */
+    /** Returns the share of keys for a number of positions, given how many of them receive an extra value. */
     Share share(BigInteger positions, BigInteger positionsWithExtraValue) {
         return Share.of(positions.multiply(valuesPerPosition).add(positionsWithExtraValue), totalValues);
     }
 
-    /** Returns H mod M. Each position below this number receives one extra hash value. */
+    /** Returns H mod M, the number of positions from {@link #firstExtra()} on that receive one extra hash value. */
     public BigInteger extraValues() {
         return extraValues;
+    }
+
+    /** Returns the first position that receives an extra hash value, or 0 if there is none. */
+    public BigInteger firstExtra() {
+        return firstExtra;
     }
 
     /** Returns a new, empty accumulator of positions. */
@@ -70,14 +81,16 @@ public final class KeyMeasure {
         public void add(Position from, Position to) {
             allRanges.add(from, to);
             if (extraValues.signum() != 0) {
-                Position last = Position.of(extraValues).previous();
-                if (from.compareTo(last) <= 0) {
-                    rangesWithExtraValue.add(from, to.compareTo(last) <= 0 ? to : last);
+                Position first = Position.of(firstExtra);
+                Position last = first.plus(Position.of(extraValues)).previous();
+                if (from.compareTo(last) <= 0 && to.compareTo(first) >= 0) {
+                    rangesWithExtraValue.add(
+                            from.compareTo(first) >= 0 ? from : first, to.compareTo(last) <= 0 ? to : last);
                 }
             }
         }
 
-        /** Adds a number of positions, given how many of them are below {@link KeyMeasure#extraValues()}. */
+        /** Adds a number of positions, given how many of them receive an extra hash value. */
         public void add(BigInteger positions, BigInteger positionsWithExtraValue) {
             positionCount = positionCount.add(positions);
             countWithExtraValue = countWithExtraValue.add(positionsWithExtraValue);

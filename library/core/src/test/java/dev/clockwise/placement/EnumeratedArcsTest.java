@@ -112,12 +112,6 @@ class EnumeratedArcsTest {
         assertThat(methodFor((1 << 20) + 1)).isEqualTo(Method.EXPECTED);
     }
 
-    @Test
-    void signedHashThatDoesNotFillItsSpaceIsNotEnumerated() {
-        PositionHash hash = PositionHash.of(HashFunction.CRC16, Space.bits(18)).withSigned(true);
-        assertThat(Balance.of(place(new RendezvousRule(hash), 2)).method()).isEqualTo(Method.EXPECTED);
-    }
-
     private static Method methodFor(int positions) {
         PositionHash hash = PositionHash.of(HashFunction.XXH3_64, Space.modulus(positions));
         return Balance.of(place(new RendezvousRule(hash), 2)).method();
