@@ -122,7 +122,9 @@ class MoveUnderTrafficTest {
         awaitLine(up, "traffic on 4 nodes");
 
         for (int i = 1; i < lines.size(); i += 2) {
-            assertThat(runAndConfirm(lines.get(i))).containsPattern("Moved [1-9][0-9]+ keys");
+            assertThat(runAndConfirm(lines.get(i)))
+                    .containsPattern("Moved [1-9][0-9]+ keys")
+                    .doesNotContain("warning");
             assertThat(lines.get(i + 1)).endsWith(NO_FAILURES);
             assertThat(awaitLine(up, lines.get(i + 1).replaceAll("^# *|:.*", "")))
                     .endsWith(NO_FAILURES);

@@ -18,7 +18,8 @@ final class DemoCluster implements AutoCloseable {
     private final LocalRedis spare;
 
     DemoCluster(int primaries) throws IOException, InterruptedException {
-        cluster = LocalCluster.start(primaries, 1, "--cluster-require-full-coverage", "no");
+        cluster = LocalCluster.start(
+                primaries, 1, "--cluster-require-full-coverage", "no", "--maxmemory", EmbeddedServers.MAX_MEMORY);
         try {
             spare = cluster.startSpare();
         } catch (IOException | InterruptedException | RuntimeException e) {

@@ -34,6 +34,9 @@ final class EmbeddedServers implements AutoCloseable {
     /** The number of databases that Redis has by default. */
     static final int DEFAULT_DATABASES = 16;
 
+    /** The {@code maxmemory} of each server, so that a load test gets errors instead of exhausting the machine. */
+    static final String MAX_MEMORY = "1gb";
+
     private final Map<String, LocalRedis> byAddress = new ConcurrentHashMap<>();
 
     /** Addresses of servers that were started for a move but are not yet in any topology version. */
@@ -80,7 +83,7 @@ final class EmbeddedServers implements AutoCloseable {
             return false;
         }
         dead.close();
-        LocalRedis server = LocalRedis.startRestricted(dead.port());
+        LocalRedis server = LocalRedis.startRestricted(dead.port(), "--maxmemory", MAX_MEMORY);
         byAddress.put(address, server);
         watch(address, server);
         return true;
@@ -182,8 +185,8 @@ final class EmbeddedServers implements AutoCloseable {
 
     private String start(Topology topology) throws IOException, InterruptedException {
         while (true) {
-            LocalRedis server =
-                    LocalRedis.startRestricted("--databases", "" + Math.max(DEFAULT_DATABASES, topology.databases()));
+            LocalRedis server = LocalRedis.startRestricted(
+                    "--maxmemory", MAX_MEMORY, "--databases", "" + Math.max(DEFAULT_DATABASES, topology.databases()));
             String address = "redis://" + LocalRedis.HOST + ":" + server.port();
             if (byAddress.putIfAbsent(address, server) == null) {
                 watch(address, server);
