@@ -145,7 +145,8 @@ final class FleetState {
     }
 
     /**
-     * Makes a table current if it is newer. Nodes that keep their address keep their health.
+     * Makes a table current if it is newer. Nodes that keep their address keep their health. A rerouted node with a new
+     * address stays down until it is readmitted, because the keys written during its outage must still be deleted.
      *
      * @param beforeListeners runs before the listeners, which may be slow
      */
@@ -169,6 +170,12 @@ final class FleetState {
         for (Node node : table.activeOrJoining()) {
             if (!next.has(Endpoint.of(node))) {
                 lease.remove(MovingKeys.server(node));
+            }
+        }
+        for (Node node : after.nodes()) {
+            if ((table.isOut(node) || table.isReturning(node))
+                    && !Endpoint.of(node).isIn(before)) {
+                healthOf(node).requireReadmission();
             }
         }
         if (next.membership() != null) {

@@ -33,6 +33,14 @@ final class NodeHealth {
         this.state = node.isActive() ? NodeState.UP : NodeState.DRAINED;
     }
 
+    /** Makes an active node's new address start as down. The node was already reported as not serving. */
+    void requireReadmission() {
+        if (state == NodeState.UP) {
+            state = NodeState.DOWN;
+            reason = "its new address has not passed the health checks yet";
+        }
+    }
+
     NodeState state() {
         return state;
     }
