@@ -242,7 +242,9 @@ class KeyFileFormatsTest {
                     .contains(format, "--raw")
                     .hasLineCount(1);
         }
-        assertThat(run(OWNER + " --raw", content.getBytes(ISO_8859_1)).err()).isEmpty();
+        assertThat(run(OWNER + " --placement ring --raw", content.getBytes(ISO_8859_1))
+                        .err())
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -270,7 +272,7 @@ class KeyFileFormatsTest {
                 "GET /index.html"
             })
     void ordinaryKeysGetNoWarning(String key) {
-        CommandRun run = run(OWNER, (key + "\n").repeat(3));
+        CommandRun run = run(OWNER + " --placement ring", (key + "\n").repeat(3));
         assertThat(run.err()).isEmpty();
         assertThat(run.lines()).hasSize(3).allMatch(line -> line.startsWith(key + "\t"));
     }

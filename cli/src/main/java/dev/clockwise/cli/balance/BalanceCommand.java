@@ -53,7 +53,11 @@ public final class BalanceCommand extends ReportCommand {
         KeyBalance keyCounts = null;
         if (keyFile != null) {
             OwnerCounter ownerCounter = new OwnerCounter(placement);
-            KeyReader.count(KeySource.of(keyFile, raw), terminal, KeyReader.defaultThreads(), ownerCounter);
+            KeyReader.count(
+                    KeySource.of(keyFile, raw).withWarning(topology.hashTagWarning()),
+                    terminal,
+                    KeyReader.defaultThreads(),
+                    ownerCounter);
             keyCounts = ownerCounter.balance();
         }
         Balance balance = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));

@@ -121,8 +121,10 @@ public final class CheckCommand extends ReportCommand {
         }
         Placement placement = TopologyOptions.buildPlacement(terminal, named.topology());
         Balance shares = BusyIndicator.run(terminal, "computing shares", () -> Balance.of(placement));
-        AccessLogReport accesses =
-                accessLog == null ? null : analyzeAccessLog(KeySource.of(accessLog, raw), placement, shares);
+        AccessLogReport accesses = accessLog == null
+                ? null
+                : analyzeAccessLog(
+                        KeySource.of(accessLog, raw).withWarning(topology.hashTagWarning()), placement, shares);
         CheckInput input = new CheckInput(
                 topology.toArguments(), placement, shares, maxBalance, utilizationPercent, sizeById, accesses, null);
         TopologyLocation location = topology.location();

@@ -85,7 +85,8 @@ public final class CompareCommand extends ReportCommand {
         PlacementComparison comparison =
                 new PlacementComparison(scenario, (label, step) -> BusyIndicator.runStep(terminal, start, label, step));
         if (keyFile != null) {
-            KeyReader.readNonEmpty(KeySource.of(keyFile, raw), terminal, comparison::count);
+            KeyReader.readNonEmpty(
+                    KeySource.of(keyFile, raw).withWarning(topology.hashTagWarning()), terminal, comparison::count);
         }
         long epoch = named.topology().epoch();
         comparison.measure(keyFile != null);

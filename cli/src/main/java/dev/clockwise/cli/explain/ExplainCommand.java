@@ -11,6 +11,7 @@ import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.json.ExplanationJson;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,6 +61,7 @@ public final class ExplainCommand extends ReportCommand {
             ExplanationJson.write(out, explanation);
             out.objectOrNull("replication", replicaSet, present -> present.write(out));
         });
+        topology.hashTagWarning().checkArguments(List.of(key), terminal);
         if (!named.revision().replicationFits()) {
             terminal.warn("warning: " + ReplicationStatus.MISMATCH_MESSAGE);
         }

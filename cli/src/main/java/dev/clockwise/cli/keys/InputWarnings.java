@@ -88,11 +88,12 @@ public final class InputWarnings {
     }
 
     /** Prints only the warning about the format if there is one, because the format causes the others. */
-    void report(String name, Terminal terminal, FormatDetector format) {
+    void report(String name, Terminal terminal, FormatDetector format, HashTagWarning hashTags) {
         format.warning()
-                .ifPresentOrElse(
-                        warning -> terminal.warn("warning: " + name + ": " + warning + RAW_HINT),
-                        () -> report(name, terminal));
+                .ifPresentOrElse(warning -> terminal.warn("warning: " + name + ": " + warning + RAW_HINT), () -> {
+                    report(name, terminal);
+                    hashTags.report(terminal);
+                });
     }
 
     /** Prints the warnings, prefixed with the input's name. */

@@ -117,22 +117,32 @@ public final class KeyReader {
     private static long read(KeySource source, Terminal terminal, List<? extends BatchSink> sinks) {
         String name = source.name(INPUT_KIND);
         Runnable onIdle = sinks.get(0)::onIdle;
+        HashTagWarning hashTags = source.hashTags();
+        List<BatchSink> inspectingSinks = sinks.stream()
+                .<BatchSink>map(sink -> batch -> {
+                    hashTags.acceptBatch(batch);
+                    sink.acceptBatch(batch);
+                })
+                .toList();
         if (source.raw()) {
-            return forEach(source, name, terminal, onIdle, text -> text, sinks);
+            long keys = forEach(source, name, terminal, onIdle, text -> text, inspectingSinks);
+            hashTags.report(terminal);
+            return keys;
         }
         FormatDetector format = new FormatDetector();
         boolean interactive = sinks.get(0).isInteractive();
-        List<KeyLineFilter> filters =
-                sinks.stream().map(sink -> new KeyLineFilter(sink, format)).toList();
+        List<KeyLineFilter> filters = inspectingSinks.stream()
+                .map(sink -> new KeyLineFilter(sink, format))
+                .toList();
         try {
             forEach(source, name, terminal, onIdle, text -> format.inspect(text, interactive), filters);
         } catch (Output.BrokenPipeException e) {
             KeyLineFilter.mergeWarnings(filters)
-                    .report(name, terminal, format); // the warnings also apply to the output already printed
+                    .report(name, terminal, format, hashTags); // the warnings also apply to the output already printed
             throw e;
         }
         InputWarnings warnings = KeyLineFilter.mergeWarnings(filters);
-        warnings.report(name, terminal, format);
+        warnings.report(name, terminal, format, hashTags);
         return warnings.keyCount();
     }
 

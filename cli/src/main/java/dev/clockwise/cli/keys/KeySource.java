@@ -18,8 +18,13 @@ import java.nio.file.Path;
  *
  * @param file the file, or {@code -} for standard input
  * @param raw whether to read lines as raw bytes, without decoding or normalization
+ * @param hashTags inspects each key that is read
  */
-public record KeySource(Path file, boolean raw) {
+public record KeySource(Path file, boolean raw, HashTagWarning hashTags) {
+
+    public KeySource(Path file, boolean raw) {
+        this(file, raw, HashTagWarning.NONE);
+    }
 
     public static KeySource of(Path file, RawOption raw) {
         return new KeySource(file, raw.isGiven());
@@ -27,6 +32,10 @@ public record KeySource(Path file, boolean raw) {
 
     public static KeySource standardInput(RawOption raw) {
         return of(Path.of(StandardInput.ARGUMENT), raw);
+    }
+
+    public KeySource withWarning(HashTagWarning warning) {
+        return new KeySource(file, raw, warning);
     }
 
     public boolean isStandardInput() {

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.keys.HashTagWarning;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
@@ -135,8 +136,19 @@ public final class TopologyOptions {
         if (placement != null) {
             return topology;
         }
+        return Topology.of(ringWithHashTags(), topology.nodes());
+    }
+
+    private RingRule ringWithHashTags() {
         int pointsPerWeight = points == null ? RingRule.DEFAULT_POINTS : parsePoints(points);
-        return Topology.of(RingRule.NATIVE.withPoints(pointsPerWeight).withTag(HashTag.BRACES), topology.nodes());
+        return RingRule.NATIVE.withPoints(pointsPerWeight).withTag(HashTag.BRACES);
+    }
+
+    /** Returns the warning for keys that {@link #readInlineWithHashTags} would place differently. */
+    public HashTagWarning hashTagWarning() {
+        return nodes != null && placement == null
+                ? HashTagWarning.ofInlineRing(ringWithHashTags(), points != null)
+                : HashTagWarning.NONE;
     }
 
     /**

@@ -81,6 +81,7 @@ public final class OwnerCommand implements Callable<Integer> {
                 if (keys.equals(List.of("-")) && !raw.isGiven()) {
                     terminal.warn("warning: \"-\" is treated as a key: to read standard input, omit the key arguments");
                 }
+                topology.hashTagWarning().checkArguments(keys, terminal);
                 KeyArguments.forEach(keys, printer);
             }
             return printer.sawKeyWithoutOwner ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
@@ -100,7 +101,7 @@ public final class OwnerCommand implements Callable<Integer> {
         if (terminal.stdinIsTty()) {
             throw new CliException("no keys: pass them as arguments or on standard input, one per line");
         }
-        KeyReader.read(KeySource.standardInput(raw), terminal, printer);
+        KeyReader.read(KeySource.standardInput(raw).withWarning(topology.hashTagWarning()), terminal, printer);
     }
 
     private void warnIfTooFewNodes(Topology topology, int nodesPerKey) {

@@ -218,7 +218,12 @@ public final class PlanCommand extends ReportCommand {
         try (OutputFiles files = openOutputFiles()) {
             MovedKeyCounts counts = keyFile == null
                     ? null
-                    : MovedKeyCounts.of(KeySource.of(keyFile, raw), files.writerFor("--cold"), terminal, from, to);
+                    : MovedKeyCounts.of(
+                            KeySource.of(keyFile, raw).withWarning(topology.hashTagWarning()),
+                            files.writerFor("--cold"),
+                            terminal,
+                            from,
+                            to);
             Movement byId =
                     BusyIndicator.run(terminal, "computing the movement", () -> computeMovement(from, to, counts));
             if (loadOptions.isGiven()) {
