@@ -2,8 +2,11 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
+import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.FaultProxy;
@@ -182,6 +185,14 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
+    void thePlacementIsNamedWithItsHashTag() throws Exception {
+        fleet.writeTopology(Revision.of(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), fleet.startNodes(1))));
+        serve("topology: topology.yaml");
+        open("fleet");
+        assertThat(text(".placement")).isEqualTo("This fleet’s placement: ring, hash tag {}");
+    }
+
+    @Test
     void aHealthyFleetIsExploredByKeyboardUntilANodeDies() throws Exception {
         ServedPage page = servePage();
         String file = page.topology().toString();
@@ -189,6 +200,7 @@ class FleetPageTest extends InBrowser {
         startTraffic(page.port(), "");
         open("fleet");
         await(".state h1", "All is well.");
+        assertThat(text(".placement")).isEqualTo("This fleet’s placement: slots");
         await(".load b", "×");
         await(".routers", "(this one) version 1");
         browser.waitUntil(

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.clockwise.Share;
+import dev.clockwise.server.page.LessonJavaExample;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.topology.text.Formatting;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,6 +63,8 @@ class LessonFiguresTest extends InBrowser {
         checkCopiesScene();
         advanceToScene("crash");
         checkCrashScene();
+        advanceToScene("hot");
+        checkHotKeyScene();
         advanceToScene("miss");
         checkMissScene();
         advanceToScene("full");
@@ -68,6 +73,8 @@ class LessonFiguresTest extends InBrowser {
         checkJoinScene();
         advanceToScene("rules");
         checkRulesScene();
+        advanceToScene("java");
+        checkJavaScene();
         tabTo(".time .act");
         browser.press("Enter");
         await(".fleet");
@@ -257,6 +264,40 @@ class LessonFiguresTest extends InBrowser {
         });
         assertThat(texts(".figure")).isEqualTo(expected);
         assertThat(text(".core")).isEqualTo("replicas answer " + keys.get(0).get("B") + " keys of B, 0 are lost");
+    }
+
+    private void checkHotKeyScene() throws Exception {
+        assertThat(assertBusiestNode()).as("with 20 sub-keys").isLessThan(.3);
+        assertThat(texts(".hot-key")).hasSize(20);
+        tabTo(".slider input");
+        browser.press("End");
+        awaitSceneEnd(" 0 49;");
+        assertBusiestNode();
+        browser.press("Home");
+        awaitSceneEnd("yes user:42");
+        assertThat(assertBusiestNode()).as("with one key").isGreaterThan(.5);
+        assertThat(texts(".hot-key")).hasSize(1);
+    }
+
+    /** Checks each node's share of the requests and the center of the ring, and returns the largest share. */
+    private double assertBusiestNode() throws Exception {
+        Map.Entry<String, Share> busiest = Collections.max(
+                assertRows().get(0).entrySet(),
+                Comparator.comparingDouble(entry -> entry.getValue().toDouble()));
+        assertThat(text(".core"))
+                .isEqualTo(busiest.getKey() + " serves " + busiest.getValue().toPercent(1) + " of all requests");
+        return busiest.getValue().toDouble();
+    }
+
+    private void checkJavaScene() throws Exception {
+        assertThat(browser.eval("document.querySelector('.java').innerText").asString())
+                .as("the text that is copied")
+                .isEqualTo(LessonJavaExample.SOURCE.strip());
+        JsonNode plan = runDisplayedCommands().get(0);
+        String moved = plan.at("/moved/keys").asString();
+        assertThat(plan.at("/needless/keys").asLong()).isZero();
+        assertThat(text(".core")).isEqualTo("to db-3 " + moved + " of 1,000 keys move");
+        assertThat(texts(".figure")).hasSize(3).endsWith("0 → " + moved);
     }
 
     private void checkJoinScene() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,8 +18,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class LessonPageTest extends InBrowser {
 
-    private static final List<String> SCENES =
-            List.of("arrival", "key", "loss", "points", "weight", "copies", "crash", "miss", "full", "join", "rules");
+    private static final List<String> SCENES = List.of(
+            "arrival", "key", "loss", "points", "weight", "copies", "crash", "hot", "miss", "full", "join", "rules",
+            "java");
     private static final String TOKEN = "0123456789abcdef";
 
     @AutoClose
@@ -125,6 +127,18 @@ class LessonPageTest extends InBrowser {
         await("[data-scene=arrival]");
         // Two scenes are omitted, and the last tab is "Your nodes".
         assertThat(texts(".time a")).hasSize(SCENES.size() - 1).doesNotContain("Miss", "Memory");
+    }
+
+    @Test
+    void theLessonNamesTheStandardConcepts() {
+        StringBuilder lesson = new StringBuilder();
+        for (String scene : SCENES) {
+            open(scene, 1);
+            lesson.append(text(".stage").toLowerCase(Locale.ROOT));
+        }
+        assertThat(lesson)
+                .contains("modulo hashing", "consistent hashing", "virtual nodes", "weight", "replicas", "hot key")
+                .contains("resharding", "rendezvous", "jump");
     }
 
     @Test

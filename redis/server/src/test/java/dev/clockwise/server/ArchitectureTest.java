@@ -32,6 +32,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.local",
                         "dev.clockwise.inspect..",
                         "dev.clockwise.planner",
+                        "dev.clockwise.load",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.wire..",

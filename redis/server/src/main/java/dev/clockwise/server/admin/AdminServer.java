@@ -181,25 +181,18 @@ public final class AdminServer implements AutoCloseable {
                             .withGzip());
         }
         RequestLimiter limiter = new RequestLimiter(1, Math.min(MAX_PENDING_UI_REQUESTS, maxConnections / 2));
-        Map<String, AdminEndpoint> uiEndpoints = Map.of(
-                "/page/keys",
-                LessonEndpoints::keys,
-                "/page/frame",
-                LessonEndpoints::frame,
-                "/page/modulo",
-                LessonEndpoints::modulo,
-                "/page/owners",
-                LessonEndpoints::owners,
-                "/page/replicas",
-                LessonEndpoints::replicas,
-                "/page/count",
-                LessonEndpoints::count,
-                "/page/walk",
-                LessonEndpoints::walk,
-                "/page/explain",
-                new ExplainEndpoint(context, false),
-                "/page/load",
-                new LoadEndpoint(context));
+        Map<String, AdminEndpoint> uiEndpoints = Map.ofEntries(
+                Map.entry("/page/keys", LessonEndpoints::keys),
+                Map.entry("/page/frame", LessonEndpoints::frame),
+                Map.entry("/page/modulo", LessonEndpoints::modulo),
+                Map.entry("/page/owners", LessonEndpoints::owners),
+                Map.entry("/page/replicas", LessonEndpoints::replicas),
+                Map.entry("/page/count", LessonEndpoints::count),
+                Map.entry("/page/hotkey", LessonEndpoints::hotKey),
+                Map.entry("/page/java", LessonEndpoints::javaExample),
+                Map.entry("/page/walk", LessonEndpoints::walk),
+                Map.entry("/page/explain", new ExplainEndpoint(context, false)),
+                Map.entry("/page/load", new LoadEndpoint(context)));
         uiEndpoints.forEach((path, endpoint) -> endpoints.put(
                 path, limiter.limit(query -> endpoint.handle(query).withGzip())));
         AdminEndpoint fleet = new FleetEndpoint(context, collectors);

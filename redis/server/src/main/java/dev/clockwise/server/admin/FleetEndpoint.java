@@ -1,6 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
+import dev.clockwise.hash.HashTag;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.NodeState;
@@ -80,6 +81,7 @@ final class FleetEndpoint implements AdminEndpoint {
                     .sharding(table.topology())
                     .number("commandsPerSecond", Math.round(fleet.commandsPerSecond()))
                     .objects("headlines", Headline.of(fleet), item -> writeHeadline(json, item));
+            writePlacement(json, table);
             writeNodes(json, fleet);
             writeMoveAndResyncs(json, fleet);
             writeHotKeys(json, fleet);
@@ -87,6 +89,16 @@ final class FleetEndpoint implements AdminEndpoint {
             writeRouters(json, fleet);
             writeHistory(json, collector.history());
         });
+    }
+
+    private static void writePlacement(Json json, RoutingTable table) {
+        HashTag tag = table.placement().keyHash().tag();
+        json.text(
+                        "placement",
+                        table.isCluster()
+                                ? "Redis Cluster slots"
+                                : table.topology().rule().type())
+                .text("hashTag", tag == null ? null : "" + tag.open() + tag.close());
     }
 
     private static long countDownNodes(ServedCluster cluster) {

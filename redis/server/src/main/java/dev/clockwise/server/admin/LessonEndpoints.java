@@ -9,6 +9,7 @@ import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.BadQueryException;
 import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.page.Lesson;
+import dev.clockwise.server.page.LessonJavaExample;
 import dev.clockwise.server.page.LessonRedis;
 import java.io.IOException;
 import java.util.List;
@@ -24,6 +25,7 @@ final class LessonEndpoints {
     private static final String ALL_NODES = "A,B,C,D,E";
     private static final int MAX_POINTS = 1_000;
     private static final int MAX_COPIES = 5;
+    private static final int MAX_SUB_KEYS = 100;
 
     private LessonEndpoints() {}
 
@@ -63,6 +65,17 @@ final class LessonEndpoints {
     static AdminResponse count(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "points");
         return AdminResponse.json(200, json -> Lesson.writeKeyCounts(json, ring(query)));
+    }
+
+    static AdminResponse hotKey(QueryParameters query) {
+        query.rejectUnknownParameters("nodes", "points", "subKeys");
+        int subKeys = query.positiveInt("subKeys", 1, MAX_SUB_KEYS);
+        return AdminResponse.json(200, json -> Lesson.writeHotKeyLoad(json, ring(query), subKeys));
+    }
+
+    static AdminResponse javaExample(QueryParameters query) {
+        query.rejectUnknownParameters();
+        return AdminResponse.json(200, LessonJavaExample::write);
     }
 
     static AdminResponse walk(QueryParameters query) {

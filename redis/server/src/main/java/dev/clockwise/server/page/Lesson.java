@@ -10,6 +10,7 @@ import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.load.SubKeys;
 import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Partition;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The sample data for the lesson, the web UI's interactive tutorial on consistent hashing: nodes A to E and keys
@@ -39,6 +41,8 @@ public final class Lesson {
             """;
 
     private static final int MAX_LABELED_POINTS = 20;
+
+    private static final String HOT_KEY = "user:42";
 
     private static final PositionHash HASH = ring(List.of(), 1).keyHash();
 
@@ -77,7 +81,11 @@ public final class Lesson {
         json.array(
                 "turns",
                 Arrays.stream(DRAWN_KEY_POSITIONS).mapToObj(Position::of).toList(),
-                position -> json.number(Math.round(MovementDiagram.toTurns(HASH.space(), position) * 1e4) / 1e4));
+                position -> json.number(drawnTurn(position)));
+    }
+
+    private static double drawnTurn(Position position) {
+        return Math.round(MovementDiagram.toTurns(HASH.space(), position) * 1e4) / 1e4;
     }
 
     /** Writes the diagram of a change, the ring points, and the owner of each drawn key. */
@@ -107,9 +115,12 @@ public final class Lesson {
                 .toList();
         Placement placement =
                 Placement.of(Topology.of(rule, rule.attributes().contains(Listing.ORDER) ? numbered : nodes));
-        return IntStream.range(0, DRAWN_KEY_POSITIONS.length)
-                .mapToObj(i -> placement.owner("user:" + i).id())
-                .collect(Collectors.joining());
+        return drawnKeyOwners(placement).map(Node::id).collect(Collectors.joining());
+    }
+
+    /** Returns the owner of each drawn key, under any hash function. */
+    static Stream<Node> drawnKeyOwners(Placement placement) {
+        return IntStream.range(0, DRAWN_KEY_POSITIONS.length).mapToObj(i -> placement.owner("user:" + i));
     }
 
     /**
@@ -174,6 +185,28 @@ public final class Lesson {
         }
         json.number("keys", CountedKeys.POSITIONS.length)
                 .object("owned", () -> owned.forEach((id, keys) -> json.number(id, keys[0])));
+    }
+
+    /**
+     * Writes how many requests each node serves if every drawn key is requested once, and one of them as often again as
+     * all together. With more than one sub-key, those additional requests go to the sub-keys in turn.
+     */
+    public static void writeHotKeyLoad(Json json, Placement ring, int subKeys) {
+        List<String> names =
+                subKeys == 1 ? List.of(HOT_KEY) : SubKeys.of(subKeys).names(HOT_KEY);
+        int hotRequests = DRAWN_KEY_POSITIONS.length;
+        Map<String, Long> served = Stream.concat(
+                        Arrays.stream(DRAWN_KEY_POSITIONS).mapToObj(ring::ownerAt),
+                        IntStream.range(0, hotRequests).mapToObj(i -> ring.owner(names.get(i % subKeys))))
+                .collect(Collectors.groupingBy(Node::id, TreeMap::new, Collectors.counting()));
+        json.text("key", HOT_KEY)
+                .number("hotRequests", hotRequests)
+                .object("served", () -> served.forEach((id, requests) -> json.number(id, requests.longValue())))
+                .objects("parts", names, name -> {
+                    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+                    Position position = HASH.position(bytes, 0, bytes.length);
+                    json.node("node", ring.ownerAt(position)).number("turn", drawnTurn(position));
+                });
     }
 
     /** Writes the output of {@code explain --json}, plus the angles of the key and of each lookup step. */

@@ -33,8 +33,8 @@ public final class MovementDiagram {
     /** The node index for a merged segment whose keys go to several nodes. */
     private static final int SEVERAL_OWNERS = -2;
 
-    /** An arc's angles and the indexes of its owners. */
-    private record DrawnArc(double from, double to, int before, int after) {}
+    /** An arc's start and the indexes of its owners. The arcs cover the ring, so each ends where the next one starts. */
+    private record DrawnArc(double from, int before, int after) {}
 
     /** A wheel segment that has not been positioned yet. */
     private record Segment(double share, int before, int after) {}
@@ -87,7 +87,6 @@ public final class MovementDiagram {
                         "arcs",
                         useRingLayout ? layOutRing() : layOutWheel(),
                         arc -> json.number("from", rounded(arc.from))
-                                .number("to", rounded(arc.to))
                                 .number("before", arc.before)
                                 .number("after", arc.after));
     }
@@ -102,12 +101,9 @@ public final class MovementDiagram {
 
     private List<DrawnArc> layOutRing() {
         Space space = movement.after().ownership().space();
-        double onePosition = 1 / space.size().doubleValue();
         List<DrawnArc> arcs = new ArrayList<>();
         for (Arc arc : movement.arcs()) {
-            int wrap = arc.from().compareTo(arc.to()) > 0 ? 1 : 0;
-            double to = toTurns(space, arc.to()) + onePosition + wrap;
-            arcs.add(new DrawnArc(toTurns(space, arc.from()), to, indexOf(arc.before()), indexOf(arc.after())));
+            arcs.add(new DrawnArc(toTurns(space, arc.from()), indexOf(arc.before()), indexOf(arc.after())));
         }
         return arcs;
     }
@@ -128,9 +124,8 @@ public final class MovementDiagram {
         List<DrawnArc> arcs = new ArrayList<>();
         double from = 0;
         for (Segment segment : segments) {
-            double to = from + segment.share / total;
-            arcs.add(new DrawnArc(from, to, segment.before, segment.after));
-            from = to;
+            arcs.add(new DrawnArc(from, segment.before, segment.after));
+            from += segment.share / total;
         }
         return arcs;
     }
@@ -160,8 +155,8 @@ public final class MovementDiagram {
         return position.toBigInteger().doubleValue() / space.size().doubleValue();
     }
 
-    /** Rounds an angle to six decimal places. The rounding error is far less than one pixel. */
+    /** Rounds an angle to five decimal places. The rounding error is far less than one pixel. */
     static double rounded(double turn) {
-        return Math.round(turn * 1e6) / 1e6;
+        return Math.round(turn * 1e5) / 1e5;
     }
 }

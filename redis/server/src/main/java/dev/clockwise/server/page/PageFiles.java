@@ -31,7 +31,8 @@ public final class PageFiles {
     private static final List<String> SHARED_MODULES =
             List.of("lit-html.js", "motion.js", "parts.js", "ring.js", "stage.js");
 
-    private static final Pattern COMMENTS_AND_INDENTATION = Pattern.compile("(?m)^ *(//.*|/\\*.*\\*/)\\n|^ +");
+    private static final Pattern COMMENTS_AND_INDENTATION =
+            Pattern.compile("(?m)^ *(//.*|/\\*.*\\*/|/\\*+(\\n *\\* .*)+\\n *\\*/)\\n|^ +");
 
     private PageFiles() {}
 
@@ -44,6 +45,8 @@ public final class PageFiles {
                                 "scenes.js",
                                 "cache.js",
                                 "changes.js",
+                                "hot-key.js",
+                                "java.js",
                                 "fleet.js",
                                 "fleet-wheel.js",
                                 "fleet-nodes.js",

@@ -7,10 +7,10 @@ import { ALL, NODES, command, fetchFrame, fetchInitialLookup, keyCloud, keys, po
 import { oneAtATime } from './server.js';
 import { draw, play } from './stage.js';
 
-const KEYS = '--keys <(seq -f user:%g 0 999)';
-const moving = ({ before, after }) => keyCloud.keys.filter(({ number }) => before[number] !== after[number]);
-const swept = (list, sweep) => list.filter(key => sweep.passed(key.turn) > .5);
-const ofAll = verb => `of ${count(keyCloud.keys.length)} keys ${verb}`;
+export const KEYS = '--keys <(seq -f user:%g 0 999)';
+export const moving = ({ before, after }) => keyCloud.keys.filter(({ number }) => before[number] !== after[number]);
+export const swept = (list, sweep) => list.filter(key => sweep.passed(key.turn) > .5);
+export const ofAll = verb => `of ${count(keyCloud.keys.length)} keys ${verb}`;
 
 export async function crash(request) {
   const POINTS = 3, PRIMARY = [217, 233], REPLICA = [203, 213];
@@ -90,7 +90,7 @@ export async function join(request) {
         };
       };
       return {
-        title: 'Copy first, then switch.',
+        title: 'Resharding: copy, then switch.',
         text: html`${badge(E)} joins empty. Each hollow key is a miss: its node does not have it. The keys are counted.`,
         twin: disc('cold', cold, sweepAt(0), sweepAt(eased(t, .18, .38)), html`${badge(E)} takes its arc at once, without the data.`),
         disc: disc('by a move', warm, sweepAt(during(t, .46, .8)), sweepAt(eased(t, .86, .97)),
@@ -132,7 +132,7 @@ export async function rules(request) {
       const needless = rule => moved(rule).filter(key => rule.owners.before[key.number] !== lost.id).length;
       const chosen = results[enlarged];
       return {
-        title: html`${badge(lost)} leaves. <br>Three rules compared.`,
+        title: html`${badge(lost)} leaves. <br>Three algorithms.`,
         text: html`Only the keys of ${badge(lost)} must move. Any other move is needless.`,
         panel: html`
           <p class="choice"><span class="label">Node that leaves</span>${[...NODES.values()].map(node => html`
@@ -140,7 +140,7 @@ export async function rules(request) {
               <span class="spoken">Remove</span>${badge(node, node === lost ? 'hollow' : '')}</button>`)}
           </p>
           <p class="heads label"><span>Keys that move (bright), counted</span> <span>of ${count(keyCloud.keys.length)}</span></p>
-          <ul class="rules" aria-label="Rules">${results.map((rule, i) => html`
+          <ul class="rules" aria-label="Algorithms">${results.map((rule, i) => html`
             <li><button aria-pressed=${i === enlarged} @click=${() => enlarge(i)}>
               <svg viewBox="${-BOX / 2} ${-BOX / 2} ${BOX} ${BOX}" aria-hidden="true">${dots(rule.owners)}</svg>
               <b>${rule.name}</b> <span class="figure">${moved(rule).length}</span> <span class="needless">${needless(rule)} needless</span>

@@ -70,6 +70,9 @@ export function wheelOf(fleet, ids, style, movement) {
         </svg>
         <p class="core">${coreOf(fleet, arcs, movement)}</p>
       </div>
-      <figcaption>${pieces.length ? 'Outside: what moves, in the colour of its new owner.' : 'Width: share. Height: load. Dotted: fair.'}</figcaption>
+      <figcaption>
+        <b class="placement">This fleet’s placement: ${fleet.placement}${fleet.hashTag ? `, hash tag ${fleet.hashTag}` : ''}</b>
+        ${pieces.length ? 'Outside: what moves, in the colour of its new owner.' : 'Width: share. Height: load. Dotted: fair.'}
+      </figcaption>
     </figure>`;
 }

@@ -1,22 +1,26 @@
 // The lesson's list of scenes, and navigation by URL fragment.
 import { full, miss } from './cache.js';
 import { crash, join, rules } from './changes.js';
+import { hotKey } from './hot-key.js';
+import { java } from './java.js';
 import { arrival, copies, key, loss, points, weight } from './scenes.js';
 import { request } from './server.js';
 import { show, step } from './stage.js';
 
 const SCENES = [
-  { id: 'arrival', name: 'Arrival', open: arrival },
+  { id: 'arrival', name: 'Modulo', open: arrival },
   { id: 'key', name: 'Key', open: key },
   { id: 'loss', name: 'Loss', open: loss },
-  { id: 'points', name: 'Points', open: points },
+  { id: 'points', name: 'Virtual nodes', open: points },
   { id: 'weight', name: 'Weight', open: weight },
-  { id: 'copies', name: 'Copies', open: copies },
+  { id: 'copies', name: 'Replicas', open: copies },
   { id: 'crash', name: 'Crash', open: crash },
+  { id: 'hot', name: 'Hot key', open: hotKey },
   { id: 'miss', name: 'Miss', open: miss, redis: true },
   { id: 'full', name: 'Memory', open: full, redis: true },
   { id: 'join', name: 'Move', open: join },
-  { id: 'rules', name: 'Rules', open: rules },
+  { id: 'rules', name: 'Algorithms', open: rules },
+  { id: 'java', name: 'Java', open: java },
   { id: 'load', name: 'Your nodes', open: () => new Promise(() => location.replace('fleet')) },
 ].filter(scene => !scene.redis || document.documentElement.dataset.redis === 'true');
 

@@ -2,7 +2,7 @@
 import { html, nothing, render, svg } from './lit-html.js';
 import { during, eased, lerp, travel } from './motion.js';
 import { CHANGE, core, count, max, naturalSort, nodeStyles, percent, plural, rows, shareText } from './parts.js';
-import { BAND, OUTSIDE, Sweep, band, clockwiseDistance, hand, moves, pins } from './ring.js';
+import { BAND, OUTSIDE, Sweep, arcsOf, band, clockwiseDistance, hand, moves, pins } from './ring.js';
 import { show, stop } from './stage.js';
 
 const AFTER = [OUTSIDE, 290], LIFT = 30, MAX_LEGEND_ROWS = 16, MIN_LABELED_ARC = .035;
@@ -11,7 +11,7 @@ const OTHERS = { '-1': { name: 'no node', colour: 'nobody' }, '-2': { name: 'sev
 const { frame, keyNoun, changes, warning, tables } = JSON.parse(document.getElementById('plan').textContent);
 const nodes = nodeStyles(naturalSort(frame.nodes.map(node => node.id)));
 const nodeAt = number => OTHERS[number] ?? nodes.get(frame.nodes[number].id);
-const arcs = frame.arcs.map(arc => ({ ...arc, before: nodeAt(arc.before), after: nodeAt(arc.after) }));
+const arcs = arcsOf(frame, nodeAt);
 
 const [countBefore, countAfter] = ['before', 'after'].map(side => frame.nodes.filter(node => node[side]).length);
 const title = !frame.moved ? `No ${keyNoun} moves.` : countBefore === countAfter ? 'What this change moves.' : `From ${plural(countBefore, 'node')} to ${count(countAfter)}.`;

@@ -72,6 +72,10 @@ export class Sweep {
   }
 }
 
+/** Returns a frame's arcs with their ends, and with the nodes that `nodeAt` returns for their owners' indexes. */
+export const arcsOf = ({ arcs }, nodeAt) => arcs.map(({ from, before, after }, i) =>
+  ({ from, to: arcs[i + 1]?.from ?? arcs[0].from + 1, before: nodeAt(before), after: nodeAt(after) }));
+
 export const moves = arc => arc.before !== arc.after;
 
 /** Draws the ownership band. Moving arcs keep their color and are raised by `lift`; the others fade. */

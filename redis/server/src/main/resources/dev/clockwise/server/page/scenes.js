@@ -1,8 +1,8 @@
-// The lesson's first six scenes. Each function fetches its data and returns a scene as defined in stage.js.
+// The lesson's scenes on the ring itself. Each function fetches its data and returns a scene as defined in stage.js.
 import { html, nothing } from './lit-html.js';
 import { during, eased, lerp, reducedMotion, travel } from './motion.js';
 import { CHANGE, badge, core, count, nodeStyles, percent, plural, rows, shareText, shellQuote, slider } from './parts.js';
-import { BAND, KeyCloud, Sweep, band, circled, clockwiseDistance, hand, moves, pins, sectors, track, trail, zoom } from './ring.js';
+import { BAND, KeyCloud, Sweep, arcsOf, band, circled, clockwiseDistance, hand, moves, pins, sectors, track, trail, zoom } from './ring.js';
 import { oneAtATime } from './server.js';
 import { play, stop } from './stage.js';
 
@@ -22,8 +22,7 @@ export async function fetchFrame(request, query) {
   const [frame, keys] = await Promise.all([request('frame', query), keyCloud ?? request('keys')]);
   keyCloud ??= new KeyCloud(keys.turns);
   const nodes = frame.nodes.map(item => ({ ...item, node: NODES.get(item.id) }));
-  const arcs = frame.arcs.map(arc => ({ ...arc, before: nodes[arc.before].node, after: nodes[arc.after].node }));
-  return { ...frame, nodes, arcs };
+  return { ...frame, nodes, arcs: arcsOf(frame, index => nodes[index].node) };
 }
 
 /** Fetches the initial ring and the lookup of user:42, once for all scenes. */
@@ -66,7 +65,7 @@ export async function arrival(request) {
         twin: {
           drawing: [track, keys(modulo, sweep, { pale }), marks],
           core: counted(`hash mod ${arrived > .5 ? 5 : 4}`, byModulo),
-          caption: 'The remainder picks the node. Most remainders change.',
+          caption: 'Modulo hashing: most remainders change.',
         },
         disc: {
           drawing: [band(frame.arcs, sweep, { pale: during(t, .8, .95), lift }), keys(frame.keys, sweep, { pale, lift }), marks, pins(nodes)],
@@ -262,7 +261,7 @@ export async function weight(request) {
     view(t) {
       const done = eased(t, .3, .9), list = shareRows(frame, done, { begun: t > .1, chosen, lines: true });
       return {
-        title: html`Twice the machine, <br>twice the points.`,
+        title: html`Twice the weight, <br>twice the points.`,
         text: html`${named(chosen)} gets ${2 * POINTS} points, the others keep ${POINTS}. It takes a little from everyone. No other key moves.`,
         panel: html`
           ${rows(list, { full: .4, choose, verb: 'Double', heads: ['Share of the ring, exact', CHANGE] })}
@@ -301,10 +300,10 @@ export async function copies(request) {
       const reached = steps.reduce((turn, step, i) => lerp(turn, step.turn, travel(taken, i, i + .65)), lookup.turn);
       const met = steps.filter(step => step.shown), held = met.filter(step => !step.hollow).length;
       return {
-        title: html`Want copies? <br>Keep walking.`,
+        title: html`Want replicas? <br>Keep walking.`,
         text: `A node that stops loses its data. So ${KEY} walks on until it has met ${plural(lookup.owners.length, 'node')}, and each keeps it. A node counts only once.`,
         panel: html`
-          ${slider('Copies', [1, 2, 3, 4, 5], wanted, choose)}
+          ${slider('Replicas (copies)', [1, 2, 3, 4, 5], wanted, choose)}
           <ol class="steps">${met.map(({ node, hollow, verdict, shown }) => html`
             <li class=${hollow ? 'skipped' : nothing} .style=${`opacity:${shown}`}>${badge(node, hollow ? 'hollow' : '')} ${VERDICTS[verdict]}</li>`)}
           </ol>`,

@@ -36,6 +36,8 @@ class AdminPageTest {
             "/page/keys",
             "/page/frame",
             "/page/count",
+            "/page/hotkey",
+            "/page/java",
             "/page/modulo",
             "/page/owners",
             "/page/replicas",
@@ -151,6 +153,7 @@ class AdminPageTest {
             owners?placement=x    | placement must be lesson, rendezvous or jump
             count?nodes=          | nodes must be a subset of
             count?nodes=A=9999    | nodes must be a subset of
+            hotkey?subKeys=101    | subKeys must be a whole number from 1 to 100
             walk?key=k&copies=6   | copies must be a whole number from 1 to 5
             walk                  | one of key and keyBase64
             load?cluster=none     | one of redis
@@ -183,6 +186,8 @@ class AdminPageTest {
                 "/page/keys",
                 "/page/frame",
                 "/page/count",
+                "/page/hotkey",
+                "/page/java",
                 "/page/modulo",
                 "/page/owners",
                 "/page/replicas",

@@ -276,7 +276,7 @@ class AdminServerTest {
         assertThat(response.statusCode()).isEqualTo(404);
         assertThat(response.body())
                 .contains(
-                        "/, /explain, /health, /hot, /livez, /metrics, /page/count, /page/explain, /page/fleet, /page/frame, /page/keys, /page/load, /page/modulo, /page/owners, /page/replicas, /page/walk, /page/whatif, /ready, /readyz, /status, /topology");
+                        "/, /explain, /health, /hot, /livez, /metrics, /page/count, /page/explain, /page/fleet, /page/frame, /page/hotkey, /page/java, /page/keys, /page/load, /page/modulo, /page/owners, /page/replicas, /page/walk, /page/whatif, /ready, /readyz, /status, /topology");
         for (String method : List.of("POST", "PUT", "DELETE", "OPTIONS", "TRACE")) {
             HttpResponse<String> rejection = router.send(method, "/health");
             assertThat(rejection.statusCode()).as(method).isEqualTo(HttpURLConnection.HTTP_BAD_METHOD);

@@ -48,12 +48,19 @@ class MovementDiagramTest {
         return JsonMapper.shared().readTree(out.toByteArray());
     }
 
+    private static double length(JsonNode frame, JsonNode arc) {
+        List<JsonNode> arcs = frame.get("arcs").valueStream().toList();
+        int next = arcs.indexOf(arc) + 1;
+        return arcs.get(next % arcs.size()).get("from").asDouble()
+                + (next == arcs.size() ? 1 : 0)
+                - arc.get("from").asDouble();
+    }
+
     private static void assertTotalArcLength(JsonNode frame, Predicate<JsonNode> arcs, double share) {
         assertThat(frame.get("arcs")
                         .valueStream()
                         .filter(arcs)
-                        .mapToDouble(arc ->
-                                arc.get("to").asDouble() - arc.get("from").asDouble())
+                        .mapToDouble(arc -> length(frame, arc))
                         .sum())
                 .isCloseTo(share, within(1e-4));
     }
@@ -83,7 +90,7 @@ class MovementDiagramTest {
         Placement before = Lesson.ring(NODES, 10);
         JsonNode frame = frame(Movement.of(before, before.minus("b")), 1440);
         assertThat(frame.get("arcs")).hasSizeGreaterThan(10).allSatisfy(arc -> {
-            double middle = (arc.get("from").asDouble() + arc.get("to").asDouble()) / 2 % 1;
+            double middle = (arc.get("from").asDouble() + length(frame, arc) / 2) % 1;
             assertThat(before.ownerAt((long) (middle * 0x1p32)))
                     .isEqualTo(NODES.get(arc.get("before").asInt()));
         });
