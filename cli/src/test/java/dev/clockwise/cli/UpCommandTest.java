@@ -316,6 +316,12 @@ class UpCommandTest {
         "--replicas, 5, 5 exceeds the number of active nodes (4 nodes)",
         "--replicas=2, --nodes=127.0.0.1:1, run clockwise move --replicas 2",
         "--replicas=3, --config=server.yaml, run clockwise move --replicas 3",
+        "--reroute, --replicas=2, --reroute cannot be combined with --replicas",
+        "--reroute, --cluster, --reroute cannot be combined with a Redis Cluster",
+        "--reroute, --empty-cluster, --reroute cannot be combined with a Redis Cluster",
+        "--reroute, --topology=cluster://127.0.0.1:1, --reroute cannot be combined with a Redis Cluster",
+        "--reroute, --read-from=any, --reroute cannot be combined with --read-from",
+        "--reroute, --config=server.yaml, set \"policy: reroute\" in the server document",
         "--open, --admin-port=off, --open requires the admin",
         "--log, xml, '--log must be text or json (was \"xml\")'"
     })
@@ -355,6 +361,19 @@ class UpCommandTest {
                     assertThat(CommandRun.of("owner", "--nodes", nodes, "user:" + i)
                                     .text())
                             .isEqualTo("user:" + i + "\t" + owner + "\n");
+
+                    // The router hashes only the tag, and so does the placement that the warning suggests.
+                    String tagged = "{user:" + i + "}:name";
+                    String suggested = CommandRun.of("owner", "--nodes", nodes, tagged)
+                            .err()
+                            .split("'", -1)[1];
+                    String routed = MAPPER.readTree(up.get("/explain?key=%7Buser:" + i + "%7D:name")
+                                    .body())
+                            .get("owner")
+                            .asString();
+                    assertThat(CommandRun.of("owner", "--nodes", nodes, "--placement", suggested, tagged)
+                                    .text())
+                            .isEqualTo(tagged + "\t" + routed + "\n");
                 }
                 assertThat(firstReplyLine(port, "GET {u}:12")).isEqualTo("$1");
             }

@@ -3,7 +3,9 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.testkit.EtcdEnsemble;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
@@ -12,6 +14,7 @@ import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.store.Store;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,11 +77,15 @@ class UpEmbeddedTest {
     }
 
     private static int port(Process up, String linePrefix) throws IOException {
+        return Integer.parseInt(nextLine(up, linePrefix).replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
+    }
+
+    private static String nextLine(Process up, String linePrefix) throws IOException {
         BufferedReader out = up.inputReader(StandardCharsets.UTF_8);
         List<String> skippedLines = new ArrayList<>();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
             if (line.startsWith(linePrefix)) {
-                return Integer.parseInt(line.replaceFirst(".*127\\.0\\.0\\.1:(\\d+).*", "$1"));
+                return line;
             }
             skippedLines.add(line);
         }
@@ -167,6 +175,55 @@ class UpEmbeddedTest {
         }
         assertThat(up.waitFor()).isEqualTo(130);
         assertThat(topology).content().contains("embedded").doesNotContain("127.0.0.1");
+    }
+
+    /** Runs the commands that the demo prints. A second crash must not bring back a value from the first. */
+    @Test
+    @Tag("long")
+    void rerouteServesTheKeysOfACrashedServerUntilItIsReplaced() throws Exception {
+        Process up = up("--reroute", "--traffic", "--port", "0", "--admin-port", "0", "--threads", "1");
+        try (TestClient client = connect(up, "serving")) {
+            Path file = Path.of(nextLine(up, "topology in").replaceAll("topology in |: .*", ""));
+            String status = "status --admin 127.0.0.1:" + port(up, "admin on");
+            long pid = Long.parseLong(nextLine(up, "  kill -9 ").replace("  kill -9 ", ""));
+            String replace = nextLine(up, "  clockwise plan").replace("  clockwise ", "");
+            Placement placement = Placement.of(TopologyDocument.read(file));
+            String key = IntStream.range(0, 100)
+                    .mapToObj(i -> "k" + i)
+                    .filter(candidate -> placement.owner(candidate).id().equals("node-1"))
+                    .findFirst()
+                    .orElseThrow();
+            nextLine(up, "traffic on 4 nodes, ");
+            assertThat(client.call("SET " + key + " 1")).isEqualTo("+OK\r\n");
+
+            ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+            assertThat(nextLine(up, "traffic on 4 nodes (1 down), ")).contains(" 0 stale values");
+            assertThat(CommandRun.expecting(1, status).text()).contains("node-1 is down. 24.7 % of keys are rerouted.");
+            assertThat(client.call("GET " + key)).isEqualTo("$-1\r\n");
+            assertThat(client.call("SET " + key + " 2")).isEqualTo("+OK\r\n");
+            try (TestClient next =
+                    connectToNode(file, placement.owners(key, 2).get(1).id())) {
+                assertThat(next.call("GET " + key)).isEqualTo("$1\r\n2\r\n");
+            }
+
+            CommandRun.expecting(0, replace + " -t " + file);
+            nextLine(up, "traffic on 4 nodes, ");
+            assertThat(client.call("SET " + key + " 3")).isEqualTo("+OK\r\n");
+            try (TestClient replacement = connectToNode(file, "node-1")) {
+                assertThat(replacement.call("GET " + key)).isEqualTo("$1\r\n3\r\n");
+                replacement.send("SHUTDOWN", "NOSAVE");
+                assertThat(nextLine(up, "traffic on 4 nodes (1 down), ")).contains(" 0 stale values");
+            }
+            assertThat(client.call("GET " + key)).isEqualTo("$-1\r\n");
+        }
+        signal(up, "kill -TERM ");
+        assertThat(up.waitFor()).isEqualTo(143);
+    }
+
+    private static TestClient connectToNode(Path topology, String id) throws IOException {
+        return new TestClient(
+                NodeAddress.of(TopologyDocument.read(topology).node(id).orElseThrow())
+                        .port());
     }
 
     @Test

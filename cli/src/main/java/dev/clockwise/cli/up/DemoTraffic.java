@@ -5,6 +5,7 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
@@ -27,7 +28,7 @@ final class DemoTraffic implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofDays(1);
 
     private final Terminal terminal;
-    private final Supplier<Revision> currentRevision;
+    private final Supplier<RoutingTable> currentTable;
     private final BlockingNodeClient client;
     private volatile boolean closed;
 
@@ -40,9 +41,9 @@ final class DemoTraffic implements AutoCloseable {
     private long errors;
 
     /** Starts the traffic on a background thread. No other thread may write to standard output afterward. */
-    DemoTraffic(InetSocketAddress router, Supplier<Revision> currentRevision, Terminal terminal) {
+    DemoTraffic(InetSocketAddress router, Supplier<RoutingTable> currentTable, Terminal terminal) {
         this.terminal = terminal;
-        this.currentRevision = currentRevision;
+        this.currentTable = currentTable;
         client = BlockingNodeClient.open(router, TIMEOUT);
         new Thread(this::run, "clockwise-traffic").start();
     }
@@ -51,21 +52,22 @@ final class DemoTraffic implements AutoCloseable {
         try {
             runRound(1);
             Topology reportedTopology = null;
-            String reportedSync = "";
+            String reportedHealth = "";
             for (long round = 2; ; round++) {
-                Topology topology = currentRevision.get().topology();
+                Topology topology = currentTable.get().revision().topology();
                 long failuresBefore = misses + staleReads + errors;
                 runRound(round);
-                Revision current = currentRevision.get();
-                String sync = describeSync(current);
+                RoutingTable table = currentTable.get();
+                Revision current = table.revision();
+                String health = describeHealth(table);
                 boolean changed = reportedTopology == null
                         || !topology.equals(reportedTopology)
-                        || !sync.equals(reportedSync)
+                        || !health.equals(reportedHealth)
                         || misses + staleReads + errors > failuresBefore;
                 if (topology.equals(current.topology()) && (changed || round % REPORT_INTERVAL_ROUNDS == 0)) {
-                    report(topology, sync);
+                    report(topology, health);
                     reportedTopology = topology;
-                    reportedSync = sync;
+                    reportedHealth = health;
                 }
             }
         } catch (MoveException e) {
@@ -107,8 +109,15 @@ final class DemoTraffic implements AutoCloseable {
         return "clockwise-traffic:" + key;
     }
 
-    /** Describes how many nodes are in sync, or returns an empty string without replication. */
-    private static String describeSync(Revision revision) {
+    /** Describes how many nodes are rerouted or in sync, or returns an empty string if neither applies. */
+    private static String describeHealth(RoutingTable table) {
+        Revision revision = table.revision();
+        if (table.isRerouting()) {
+            return " ("
+                    + table.active().stream()
+                            .filter(node -> table.isOut(node) || table.isReturning(node))
+                            .count() + " down)";
+        }
         return revision.replication()
                 .map(replication -> " ("
                         + (replication.members().size()
@@ -116,10 +125,10 @@ final class DemoTraffic implements AutoCloseable {
                 .orElse("");
     }
 
-    private void report(Topology topology, String sync) {
+    private void report(Topology topology, String health) {
         String missesText = Formatting.plural(misses, "miss", "misses");
         terminal.printIgnoringBrokenPipe(() -> terminal.println(
-                "traffic on " + Formatting.plural(topology.nodes().size(), "node") + sync + ", epoch "
+                "traffic on " + Formatting.plural(topology.nodes().size(), "node") + health + ", epoch "
                         + topology.epoch() + ": " + Formatting.plural(reads, "read") + " so far, ",
                 misses == 0 ? Styled.bold(missesText) : Styled.boldWarning(missesText),
                 ", " + Formatting.plural(staleReads, "stale value") + ", " + Formatting.plural(errors, "error")));

@@ -18,6 +18,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.local.Watchdog;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.session.Authenticator;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.node.NodeOptions;
@@ -69,6 +70,7 @@ import picocli.CommandLine.Option;
             "  clockwise up",
             "  clockwise up --open",
             "  clockwise up --traffic",
+            "  clockwise up --reroute --traffic",
             "  clockwise up --replicas 2 --traffic",
             "  clockwise up --traffic --celebrity --near-cache",
             "  clockwise up --cluster --traffic",
@@ -115,6 +117,13 @@ public final class UpCommand implements Callable<Integer> {
                     "Store each key on N nodes. Applies only to servers that this command starts; a server that dies is restarted and"
                             + " resynced. For external servers, use clockwise move --replicas N.")
     private @Nullable String replicas;
+
+    @Option(
+            names = "--reroute",
+            description = "While a node is down, send each of its keys to the next node instead of returning errors."
+                    + " That node does not have the data, so use this only for a cache. Supports one database."
+                    + " Sets policy: reroute; see docs/reference/configuration.md#reroute.")
+    private boolean reroute;
 
     @Option(
             names = "--cluster",
@@ -221,6 +230,9 @@ public final class UpCommand implements Callable<Integer> {
             throw new CliException(
                     "--empty-cluster extends the standalone demo and cannot be combined with --cluster, -c, -t, --nodes or --replicas; nothing was started");
         }
+        if (reroute) {
+            rejectConflictsWithReroute();
+        }
         if (config != null) {
             if (reads.isGiven()) {
                 throw new CliException(
@@ -287,9 +299,7 @@ public final class UpCommand implements Callable<Integer> {
             printStartupSummary(listener, admin, source, demoTopology, demoCluster);
             try (DemoTraffic client = traffic
                             ? new DemoTraffic(
-                                    listener.address(),
-                                    () -> listener.fleet().table().revision(),
-                                    terminal)
+                                    listener.address(), () -> listener.fleet().table(), terminal)
                             : null;
                     HotKeyTraffic hotKeyClient = celebrity ? new HotKeyTraffic(listener.address(), terminal) : null) {
                 signal.await();
@@ -299,6 +309,23 @@ public final class UpCommand implements Callable<Integer> {
             throw new CliException(e.getMessage() + "; nothing was started", e);
         }
         return ExitCodes.OK;
+    }
+
+    private void rejectConflictsWithReroute() {
+        TopologyLocation location = topology.location();
+        String conflict;
+        if (config != null) {
+            conflict = "-c: set \"policy: reroute\" in the server document";
+        } else if (replicas != null) {
+            conflict = "--replicas, where replicas take over for a node that is down: choose one of them";
+        } else if (cluster || emptyCluster || (location != null && location.isCluster())) {
+            conflict = "a Redis Cluster, whose nodes serve only their own slots: omit --reroute";
+        } else if (!reads.toPolicy().equals(ReadPolicy.PRIMARY)) {
+            conflict = "--read-from, because it is for nodes without replicas: choose one of them";
+        } else {
+            return;
+        }
+        throw new CliException("--reroute cannot be combined with " + conflict + "; nothing was started");
     }
 
     /** Returns the location from which other subcommands can open the topology, or an empty string for inline nodes. */
@@ -332,6 +359,7 @@ public final class UpCommand implements Callable<Integer> {
                         threads,
                         FleetOptions.of(credentials.applyTo(NodeOptions.of(
                                         "clockwise-" + ProcessHandle.current().pid())))
+                                .withPolicy(reroute ? FailurePolicy.REROUTE : FailurePolicy.FAIL_FAST)
                                 .withReadPolicy(readPolicy))
                 .withClients(ClientOptions.OPEN.withSlowlogUsers(
                         allowSlowlog ? List.of(Authenticator.DEFAULT_USER) : List.of()));
@@ -351,7 +379,7 @@ public final class UpCommand implements Callable<Integer> {
                         embedded == null
                                 ? DEFAULT_DEMO_NODES
                                 : NumericOptions.parseInt("--embedded", embedded, 1, EmbeddedServers.MAX_SERVERS, "4"),
-                        replicas == null && !emptyCluster ? EmbeddedServers.DEFAULT_DATABASES : 1);
+                        replicas == null && !emptyCluster && !reroute ? EmbeddedServers.DEFAULT_DATABASES : 1);
     }
 
     private @Nullable DemoCluster startDemoCluster() throws IOException, InterruptedException {
@@ -435,10 +463,26 @@ public final class UpCommand implements Callable<Integer> {
         if (celebrity) {
             terminal.println("  clockwise hot");
         }
-        if (replicas != null && source instanceof EmbeddingSource embedding) {
-            embedding.pid(current.nodes().get(0)).ifPresent(pid -> terminal.println("  kill -9 " + pid));
+        if (source instanceof EmbeddingSource embedding) {
+            printCrashCommands(embedding, current.nodes().get(0));
         }
         terminal.out().flush();
+    }
+
+    /** Prints how to crash a node's server, if the router was asked to survive that. */
+    private void printCrashCommands(EmbeddingSource source, Node node) {
+        source.pid(node).ifPresent(pid -> {
+            if (replicas != null) {
+                terminal.println("  kill -9 " + pid);
+            } else if (reroute) {
+                terminal.println(
+                        "to crash " + Formatting.id(node) + ", so that each of its keys goes to the next node:");
+                terminal.println("  kill -9 " + pid);
+                terminal.println("to give it a new, empty server afterward:");
+                terminal.println(
+                        "  clockwise plan --address " + Formatting.shellQuote(node.id() + "=embedded") + " --apply");
+            }
+        });
     }
 
     static String placementName(TopologySource source) {
