@@ -189,7 +189,7 @@ class FleetPageTest extends InBrowser {
         fleet.writeTopology(Revision.of(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), fleet.startNodes(1))));
         serve("topology: topology.yaml");
         open("fleet");
-        assertThat(text(".placement")).isEqualTo("This fleet’s placement: ring, hash tag {}");
+        assertThat(text(".placement")).isEqualTo("This fleet’s placement: custom-ring, hash tag {}");
     }
 
     @Test
