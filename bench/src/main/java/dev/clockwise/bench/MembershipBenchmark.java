@@ -29,6 +29,7 @@ public class MembershipBenchmark {
         "RING",
         "SLOTS",
         "HASH_RING",
+        "HASH_RING_SLOTS",
         "HASH_RING_JUMP_BACK",
         "SPYMEMCACHED",
         "XMEMCACHED",

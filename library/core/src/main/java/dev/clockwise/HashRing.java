@@ -118,7 +118,9 @@ public final class HashRing<T> {
 
     /** Like {@link #locate(byte[])}, for the UTF-8 bytes of a string. */
     public T locate(String key) {
-        return snapshot.owner(key);
+        // Hashing with charAt would avoid the copy, but takes twice as long once any code in the process has called
+        // that method on a UTF-16 string.
+        return locate(key.getBytes(UTF_8));
     }
 
     /** Like {@link #locate(String)}, for the decimal text of a number. A {@code char} counts as a number. */

@@ -1,7 +1,5 @@
 package dev.clockwise;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.Ownership;
 import java.util.Collections;
@@ -117,25 +115,12 @@ final class RingSnapshot<T> {
     }
 
     /** Returns the value for the key in the first {@code length} bytes of an array. */
-    T owner(byte[] key, int length) {
-        return ownership == null
-                ? valueOf(placement.owner(key, 0, length))
-                : activeValue(ownership.ownerNumberAt(keyHash.positionAsLong(key, 0, length)));
-    }
-
-    T owner(String key) {
-        if (ownership != null) {
-            long position = keyHash.tryPositionAsLong(key);
-            if (position != 0) {
-                return activeValue(ownership.ownerNumberAt(position));
-            }
-        }
-        byte[] bytes = key.getBytes(UTF_8);
-        return owner(bytes, bytes.length);
-    }
-
     @SuppressWarnings("unchecked") // the array contains only values of type T
-    private T activeValue(int index) {
+    T owner(byte[] key, int length) {
+        if (ownership == null) {
+            return valueOf(placement.owner(key, 0, length));
+        }
+        int index = ownership.ownerNumberAt(keyHash.positionAsLong(key, 0, length));
         if (index >= activeValues.length) {
             throw noOwner();
         }

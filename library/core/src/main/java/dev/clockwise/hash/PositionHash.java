@@ -72,9 +72,6 @@ public final class PositionHash {
      */
     private final boolean plainXxh3;
 
-    /** Whether {@link #plainXxh3} holds, and the hashed bytes are exactly those of the key. */
-    private final boolean plainXxh3OfWholeKey;
-
     private PositionHash(
             HashFunction function,
             DigestCut cut,
@@ -112,7 +109,6 @@ public final class PositionHash {
                 && cut.equals(DigestCut.whole(function))
                 && space.equals(Space.BITS_64)
                 && !signed;
-        this.plainXxh3OfWholeKey = plainXxh3 && tag == null && tagPrefixes == null && prefix.isEmpty();
     }
 
     /**
@@ -322,18 +318,6 @@ public final class PositionHash {
         }
         int start = tag.start(bytes, offset, offset + length);
         return hashWithPrefix(bytes, start, tag.end(bytes, offset, offset + length, start) - start);
-    }
-
-    /**
-     * Returns the position of a string key if it can be computed without encoding the key. Otherwise returns 0, and the
-     * caller must use {@link #positionAsLong}.
-     *
-     * @hidden internal
-     */
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
-    public long tryPositionAsLong(String key) {
-        long hash = plainXxh3OfWholeKey ? ShortTextXxh3.hash(key) : ShortTextXxh3.UNSUPPORTED;
-        return salt == null || hash == ShortTextXxh3.UNSUPPORTED ? hash : salt.apply(hash);
     }
 
     /** Returns the position of the key in the given byte range. */

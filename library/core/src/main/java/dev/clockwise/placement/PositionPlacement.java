@@ -86,12 +86,6 @@ final class PositionPlacement implements Placement {
     }
 
     @Override
-    public Node owner(String key) {
-        long position = keyHash.tryPositionAsLong(key);
-        return position == 0 ? Placement.super.owner(key) : ownership.ownerAt(position);
-    }
-
-    @Override
     public Node ownerAt(long position) {
         return ownership.ownerAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus));
     }
