@@ -259,7 +259,12 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({README + ", 1", "docs/guides/resharding.md, 1", "docs/reference/planning.md, 11", TWEMPROXY_GUIDE + ", 6"})
+    @CsvSource({
+        README + ", 1",
+        "docs/guides/resharding.md, 1",
+        "docs/reference/planning.md, 11",
+        TWEMPROXY_GUIDE + ", 6"
+    })
     void consoleExamplesMatchCommandOutput(String page, int minCommands) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
@@ -311,9 +316,7 @@ class ReadmeTest {
 
     /** Runs the commands that need no fleet, with the nodes or the change that the table leaves out. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock = """
+    @CsvSource(delimiter = '|', textBlock = """
                     plan --placement modulo | --nodes a,b,c --add d | 75.0 % of keys move
                     balance --points 1      | --nodes a,b,c         | max/mean
                     --nodes a,b=2           | balance               | 66.67 %
@@ -352,7 +355,11 @@ class ReadmeTest {
                         text(ExampleFiles.root().relativize(page).toString()).contains("```console"))
                 .extracting(page -> page.getFileName().toString())
                 .containsExactlyInAnyOrder(
-                        README, "resharding.md", "planning.md", "migrating-from-twemproxy.md", "choosing-a-placement.md");
+                        README,
+                        "resharding.md",
+                        "planning.md",
+                        "migrating-from-twemproxy.md",
+                        "choosing-a-placement.md");
     }
 
     private static List<String> guideBlocks(String language) throws IOException {

@@ -57,9 +57,11 @@ final class Shares {
     private static void addResidues(Residues residues, KeyMeasure measure, KeyMeasure.Tally[] accumulators) {
         List<BigInteger> positionCounts = residues.countsBelow(residues.space().size());
         List<BigInteger> countsBeforeExtra = residues.countsBelow(measure.firstExtra());
-        List<BigInteger> countsThroughExtra = residues.countsBelow(measure.firstExtra().add(measure.extraValues()));
+        List<BigInteger> countsThroughExtra =
+                residues.countsBelow(measure.firstExtra().add(measure.extraValues()));
         for (int owner = 0; owner < accumulators.length; owner++) {
-            accumulators[owner].add(positionCounts.get(owner), countsThroughExtra.get(owner).subtract(countsBeforeExtra.get(owner)));
+            accumulators[owner].add(
+                    positionCounts.get(owner), countsThroughExtra.get(owner).subtract(countsBeforeExtra.get(owner)));
         }
     }
 }

@@ -80,7 +80,8 @@ final class PeriodicMovement {
         long[] countsPerPeriod = countPositions(period, groups, groupOf);
         IntFunction<BigInteger> all = countBelow(before.space().size(), countsPerPeriod, groupOf);
         IntFunction<BigInteger> beforeExtra = countBelow(measure.firstExtra(), countsPerPeriod, groupOf);
-        IntFunction<BigInteger> throughExtra = countBelow(measure.firstExtra().add(measure.extraValues()), countsPerPeriod, groupOf);
+        IntFunction<BigInteger> throughExtra =
+                countBelow(measure.firstExtra().add(measure.extraValues()), countsPerPeriod, groupOf);
         Share[] shares = new Share[groups];
         for (int group = 0; group < groups; group++) {
             KeyMeasure.Tally accumulator = measure.tally();

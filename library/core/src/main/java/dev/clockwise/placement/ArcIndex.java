@@ -58,6 +58,9 @@ final class ArcIndex {
     private final int[] blocks;
     private final char[] nodesByCode;
 
+    /** Codes below this number equal their node indexes, which saves lookups in a newly built ring one table access. */
+    private final int identityCodes;
+
     /** The number of leading zero bits common to all positions in the space. */
     private final int leadingZeros;
 
@@ -78,6 +81,7 @@ final class ArcIndex {
         codeBits = codeBits(nodeCount);
         codeMask = (1 << codeBits) - 1;
         cutMask = codeBits > MAX_CODE_BITS ? 0 : -1 >>> (2 * codeBits);
+        identityCodes = codeCount(nodeCount);
         writeBlocks(cellCount);
         if (codeBits > MAX_CODE_BITS) {
             nodesByCode = new char[0];
@@ -96,6 +100,7 @@ final class ArcIndex {
         buckets = previous.buckets.clone();
         blocks = new int[previous.blocks.length];
         nodesByCode = codes.nodesByCode();
+        identityCodes = 0;
         leadingZeros = previous.leadingZeros;
         codeBits = previous.codeBits;
         codeMask = previous.codeMask;
@@ -154,6 +159,9 @@ final class ArcIndex {
     /** Returns the node index of a position's owner. */
     int ownerAt(long position) {
         int code = lookUpBucket(upperBits(position));
+        if (code < identityCodes) {
+            return code;
+        }
         return code < nodesByCode.length ? nodesByCode[code] : owners[cellAt(position)];
     }
 

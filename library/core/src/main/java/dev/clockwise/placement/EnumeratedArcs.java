@@ -34,8 +34,7 @@ public final class EnumeratedArcs implements Arcs {
     /** Returns the ownership as arcs if it is computed per position and keys reach few positions, and else as is. */
     static Ownership ifSmall(Ownership ownership, PositionHash keyHash) {
         BigInteger reachable = KeyMeasure.reachablePositions(keyHash);
-        return ownership instanceof ExpectedOwnership computed
-                        && reachable.compareTo(MAX_POSITIONS) <= 0
+        return ownership instanceof ExpectedOwnership computed && reachable.compareTo(MAX_POSITIONS) <= 0
                 ? new EnumeratedArcs(computed, reachable.intValueExact())
                 : ownership;
     }

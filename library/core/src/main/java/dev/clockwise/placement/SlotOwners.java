@@ -53,24 +53,22 @@ final class SlotOwners {
                 changed.add(newIndex);
             }
         }
-        int[] changedNodes = changed.stream().mapToInt(Integer::intValue).toArray();
         char[] owners = new char[before.cells()];
         for (int slot = 0; slot < owners.length; slot++) {
             int previousOwner = newIndexes[before.ownerNumber(slot)];
-            owners[slot] = (char)
-                    (previousOwner < 0 ? scores.bestNode(slot) : bestAmong(scores, slot, previousOwner, changedNodes));
+            owners[slot] = (char) (previousOwner < 0 ? scores.bestNode(slot) : previousOwner);
         }
+        changed.forEach(node -> claimSlots(scores, node, owners));
         return new SlotOwners(scores, owners);
     }
 
-    private static int bestAmong(RendezvousScores scores, int slot, int previousOwner, int[] changed) {
-        int best = previousOwner;
-        for (int node : changed) {
-            if (scores.ranksBefore(slot, node, best)) {
-                best = node;
+    /** Gives a node each slot in which it ranks before the current owner. */
+    private static void claimSlots(RendezvousScores scores, int node, char[] owners) {
+        for (int slot = 0; slot < owners.length; slot++) {
+            if (scores.ranksBefore(slot, node, owners[slot])) {
+                owners[slot] = (char) node;
             }
         }
-        return best;
     }
 
     /**
