@@ -15,7 +15,7 @@ class LibraryTest {
     @Test
     void theReadmeRuns() {
         assertEquals(Boolean.getBoolean("named"), Placement.class.getModule().isNamed());
-        assertEquals("db-2", Readme.run());
+        assertEquals("db-1", Readme.run());
     }
 
     @Test

@@ -38,7 +38,7 @@ class LibraryGuideTest {
                 void get(String key) {}
             }
             var clientsById = Map.of(
-                    "cache-1", new CacheClient("cache-1", false), "cache-2", new CacheClient("cache-2", true));
+                    "cache-1", new CacheClient("cache-1", true), "cache-2", new CacheClient("cache-2", false));
             var discoveredClientsById = Map.of("cache-1", clientsById.get("cache-1"));
             var largeClient = new CacheClient("cache-4", true);
             """;
@@ -130,11 +130,11 @@ class LibraryGuideTest {
     @Test
     void cacheExampleSkipsTheUnhealthyOwner() throws Exception {
         assertThat(HashRing.slots(Map.of("cache-1", 1, "cache-2", 2)).locate("user:42"))
-                .isEqualTo(1);
+                .isEqualTo(2);
         assertThat(run(
                         example("locateFirst") + example("withZone"),
                         "cache.get().id(), replicas.size(), removed.id(), caches.toString()"))
-                .containsExactly("cache-2", 2, "cache-1", "HashRing[cache-4=2@east]");
+                .containsExactly("cache-1", 2, "cache-1", "HashRing[cache-4=2@east]");
     }
 
     @Test

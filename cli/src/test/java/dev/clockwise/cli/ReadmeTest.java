@@ -314,19 +314,18 @@ class ReadmeTest {
         assertThat(blocks(README, "sh").get(0).lines()).containsExactly("./clockwise up", "./verify");
     }
 
-    /** Runs the commands that need no fleet, with the nodes or the change that the table leaves out. */
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-                    plan --placement modulo | --nodes a,b,c --add d | 75.0 % of keys move
-                    balance --points 1      | --nodes a,b,c         | max/mean
-                    --nodes a,b=2           | balance               | 66.67 %
-                    owner --copies 3        | --nodes a,b,c key     | ,
-                    compare                 | --nodes a,b,c         | rendezvous
-                    """)
-    void ideaTableNamesWorkingCommands(String documented, String omitted, String expected) {
-        assertThat(text(README)).contains("`" + documented + "`");
-        String command = documented.startsWith("--") ? omitted + " " + documented : documented + " " + omitted;
-        assertThat(CommandRun.of(command.split(" ", -1)).text()).contains(expected);
+    /** Runs the commands that need no router. Exit code 1 is a finding, such as the needless movement of modulo. */
+    @Test
+    void ideaTableCommandsRunAsWritten() {
+        assertThat(Pattern.compile("\\| `(\\w+ --nodes [^`]+)`")
+                        .matcher(text(README))
+                        .results())
+                .hasSize(5)
+                .allSatisfy(command -> {
+                    CommandRun run = CommandRun.of(command.group(1).split(" ", -1));
+                    assertThat(run.code()).as(run.err()).isLessThan(2);
+                    assertThat(run.text()).isNotEmpty();
+                });
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.hash.Utf8;
 import dev.clockwise.placement.JumpBackRule;
+import dev.clockwise.placement.Listing;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ public final class HashRing<T> {
      * {@code "db-"}, their ids are {@code db-0}, {@code db-1} and so on. To add a shard, put the next id.
      *
      * <p><b>A shard's index in the list determines its keys,</b> so never reorder the list. Removing any shard but the
-     * last also moves the keys of all later shards. Changes have no {@linkplain RingChange#hasRanges ranges}.
+     * last also moves the keys of all later shards. Its changes have no {@linkplain RingChange#hasRanges ranges}.
      */
     public static <T> HashRing<T> numbered(String idPrefix, List<? extends T> shards) {
         return numbered(JumpBackRule.NATIVE, idPrefix, shards);
@@ -79,7 +80,7 @@ public final class HashRing<T> {
     public static <T> HashRing<T> numbered(JumpBackRule rule, String idPrefix, List<? extends T> shards) {
         Map<String, T> members = new HashMap<>();
         shards.forEach(shard -> members.put(idPrefix + members.size(), shard));
-        return of(rule, members);
+        return of(rule, members, Listing::of);
     }
 
     /**
@@ -92,9 +93,14 @@ public final class HashRing<T> {
 
     /** Like {@link #of(Map)}, but with another rule. */
     public static <T> HashRing<T> of(PlacementRule rule, Map<String, ? extends T> members) {
+        return of(rule, members, Topology::nodes);
+    }
+
+    private static <T> HashRing<T> of(
+            PlacementRule rule, Map<String, ? extends T> members, Function<Topology, List<Node>> memberOrder) {
         List<Node> nodes = members.keySet().stream().map(Node::of).toList();
         Topology topology = ShardNumbers.complete(Topology.of(rule, nodes));
-        return new HashRing<>(new RingSnapshot<T>(Placement.of(topology), node -> members.get(node.id())));
+        return new HashRing<>(new RingSnapshot<T>(Placement.of(topology), memberOrder, node -> members.get(node.id())));
     }
 
     /**
@@ -104,7 +110,7 @@ public final class HashRing<T> {
      * @throws IllegalArgumentException if the rule cannot place the nodes
      */
     public static <T> HashRing<T> of(Topology topology, Function<Node, ? extends T> valueOf) {
-        return new HashRing<>(new RingSnapshot<T>(Placement.of(topology), valueOf::apply));
+        return new HashRing<>(new RingSnapshot<T>(Placement.of(topology), Topology::nodes, valueOf::apply));
     }
 
     /**
@@ -256,7 +262,7 @@ public final class HashRing<T> {
      * Returns what {@link #put(String, Object)} would change, without changing the ring.
      *
      * @throws IllegalArgumentException from any preview, if an existing member would get a value that does not equal
-     *     its current one, or if no member has a positive weight before or after the change
+     *     its current one, if two members have equal values, or if no member has a positive weight before or after the change
      */
     public RingChange<T> previewPut(String id, T value) {
         return preview(current -> current.with(current.existingOrNewNode(id), value));
@@ -302,7 +308,10 @@ public final class HashRing<T> {
         snapshot = change.applyTo(snapshot);
     }
 
-    /** Returns an immutable snapshot of the values by node id, in id order. It is one instance until the next change. */
+    /**
+     * Returns an immutable snapshot of the values by node id. It is one instance until the next change. The order is
+     * that of the ids, or of the shard numbers if the ring was created with {@link #numbered(String, List)}.
+     */
     public Map<String, T> members() {
         return snapshot.members();
     }

@@ -6,6 +6,7 @@ import dev.clockwise.movement.ExpectedMovement;
 import dev.clockwise.movement.ModuloPlacements;
 import dev.clockwise.movement.SignedRanges;
 import dev.clockwise.placement.Arcs;
+import dev.clockwise.placement.EnumeratedArcs;
 import dev.clockwise.placement.Partition;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ public final class Movement {
      *   <li>{@link Method#EXACT} if they use the same key hash, and either both consist of arcs (rings, slots) or their
      *       owners repeat within 2^24 positions (modulo, maglev).
      *   <li>{@link Method#EXPECTED} if the key hashes differ, if either placement chooses owners pseudorandomly per key
-     *       (rendezvous or jump, with more than 2^20 positions), or if the two are statistically independent (a ring and modulo).
+     *       (rendezvous or jump, unless the space is small enough to enumerate), or if the two are statistically independent (a ring and modulo).
      *   <li>{@link Method#COUNTED} otherwise. This also applies if there are more than 2^22 node pairs, unless both
      *       placements consist of arcs and use the same key hash.
      * </ul>
@@ -127,10 +128,15 @@ public final class Movement {
      * Computes the statistically expected movement. Rendezvous and jump have dedicated formulas. Other placements are
      * assumed to be independent: the flow from A to B is A's old share times B's new share. O(node pairs).
      *
-     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is not {@code EXPECTED}
+     * @throws IllegalArgumentException if the {@linkplain #bestMethod best method} is not {@code EXPECTED}, except for
+     *     rendezvous and jump in a small space, which support both methods
      */
     public static Movement expected(Placement before, Placement after) {
-        requireMethod(Method.EXPECTED, before, after);
+        boolean isEnumerated =
+                before.ownership() instanceof EnumeratedArcs || after.ownership() instanceof EnumeratedArcs;
+        if (!isEnumerated || nodePairCount(before, after) > MAX_FLOWS) {
+            requireMethod(Method.EXPECTED, before, after);
+        }
         return new Movement(before, after, Method.EXPECTED, ExpectedMovement.of(before, after), List.of(), Map.of());
     }
 
@@ -353,6 +359,7 @@ public final class Movement {
      *     can wrap around. Use {@link #movedRanges}.
      */
     @Deprecated(since = "1.4.0")
+    @SuppressWarnings("InlineMeSuggester") // inlining would keep the problem
     public List<Arc> movedArcs() {
         return arcs().stream().filter(Arc::isMoved).toList();
     }

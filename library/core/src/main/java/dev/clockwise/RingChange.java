@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.hash.Utf8;
 import dev.clockwise.movement.SignedRanges;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -48,11 +49,30 @@ public final class RingChange<T> {
                         + "if it does, use put; otherwise, add it under a new id");
             }
         });
+        requireDistinctValues(before.members(), after.members());
         this.before = before;
         this.after = after;
     }
 
-    /** Returns whether the change gives a key to another member. */
+    /** A key that moved between two ids of one store would be copied onto itself, and then deleted. */
+    private static <T> void requireDistinctValues(Map<String, T> before, Map<String, T> after) {
+        Map<T, String> idsByValue = new HashMap<>();
+        for (Map<String, T> members : List.of(before, after)) {
+            members.forEach((id, value) -> {
+                String other = idsByValue.putIfAbsent(value, id);
+                if (other != null && !other.equals(id)) {
+                    throw new IllegalArgumentException("cannot preview a change in which members " + Node.quoted(other)
+                            + " and " + Node.quoted(id) + " have equal values, because deleting a moved key from its "
+                            + "source would delete its only copy: give each member its own store");
+                }
+            });
+        }
+    }
+
+    /**
+     * Returns whether the change gives a key to another member. This is also true for the key's new copy, so in a scan of
+     * one member, test instead whether the key's {@linkplain #target(byte[]) target} is another member.
+     */
     public boolean moves(byte[] key) {
         return !before().owner(key).id().equals(after().owner(key).id());
     }
@@ -122,10 +142,10 @@ public final class RingChange<T> {
      * {@linkplain HashRing#position(String) position}. Each call takes time linear in the number of slots or points.
      *
      * <p>Adding one member gives up to about 20,000 ranges with {@link HashRing#slots}, and 160 with the classic ring.
-     * For a small table, one scan with {@link #moves(String)} is faster than a query for each range.
+     * For a small table, one scan is faster than a query for each range.
      *
      * @throws UnsupportedOperationException unless the change {@linkplain #hasRanges has ranges}. In that case, scan
-     *     the keys and call {@link #moves(String)}
+     *     each member for the keys that have another {@linkplain #target(String) target}
      */
     public List<MovedRange<T>> movedRanges() {
         return SignedRanges.between(before(), after()).stream()
@@ -144,12 +164,12 @@ public final class RingChange<T> {
         return after.placement();
     }
 
-    /** Returns the values by node id before the change, in id order. */
+    /** Returns the values by node id before the change; see {@link HashRing#members}. */
     public Map<String, T> membersBefore() {
         return before.members();
     }
 
-    /** Returns the values by node id after the change, in id order. */
+    /** Returns the values by node id after the change; see {@link HashRing#members}. */
     public Map<String, T> membersAfter() {
         return after.members();
     }

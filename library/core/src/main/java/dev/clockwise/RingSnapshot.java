@@ -28,15 +28,19 @@ final class RingSnapshot<T> {
     /** The values of the active nodes by index, which saves a lookup by id. */
     private final Object[] activeValues;
 
-    RingSnapshot(Placement placement, Function<Node, @Nullable T> valueOf) {
+    /** Lists the nodes in the order of {@link #members}. */
+    private final Function<Topology, List<Node>> memberOrder;
+
+    RingSnapshot(Placement placement, Function<Topology, List<Node>> memberOrder, Function<Node, @Nullable T> valueOf) {
         Map<String, T> values = new LinkedHashMap<>(2 * placement.nodes().size());
-        for (Node node : placement.nodes()) {
+        for (Node node : memberOrder.apply(placement.topology())) {
             values.put(
                     node.id(),
                     Objects.requireNonNull(
                             valueOf.apply(node), () -> "the value of node " + node.quotedId() + " must not be null"));
         }
         this.placement = placement;
+        this.memberOrder = memberOrder;
         keyHash = placement.keyHash();
         members = Collections.unmodifiableMap(values);
         ownership =
@@ -99,9 +103,9 @@ final class RingSnapshot<T> {
     @SuppressWarnings("ReferenceEquality") // an equal value may still be another resource, which lookups must return
     RingSnapshot<T> withTopology(Topology topology, Function<Node, @Nullable T> valueOf) {
         if (!topology.equals(placement.topology())) {
-            return new RingSnapshot<>(placement.changedTo(topology), valueOf);
+            return new RingSnapshot<>(placement.changedTo(topology), memberOrder, valueOf);
         }
-        RingSnapshot<T> next = new RingSnapshot<>(placement, valueOf);
+        RingSnapshot<T> next = new RingSnapshot<>(placement, memberOrder, valueOf);
         return members.keySet().stream().allMatch(id -> members.get(id) == next.members.get(id)) ? this : next;
     }
 
@@ -109,7 +113,7 @@ final class RingSnapshot<T> {
         if (!placement.hasPositions() || !keyHash.space().isNarrow()) {
             throw new UnsupportedOperationException("keys have no 64-bit position in this "
                     + placement.topology().rule().type()
-                    + " placement: find the moving keys with RingChange.moves");
+                    + " placement: scan each member for the keys that have another RingChange.target");
         }
         return keyHash.positionAsLong(key, 0, key.length);
     }

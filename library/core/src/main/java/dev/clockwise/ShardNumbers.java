@@ -3,7 +3,9 @@ package dev.clockwise;
 import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.Listing;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Gives the members of a jump or jumpback {@link HashRing} their order. The order never depends on the sequence of
@@ -30,22 +32,27 @@ final class ShardNumbers {
         if (unnumbered == null) {
             return topology;
         }
-        Topology numbered = Listing.numbered(topology);
-        List<Node> listed = Listing.of(numbered);
-        String firstId = listed.get(0).id();
+        // In id order, the id that ends in 0 comes first.
+        String firstId = topology.nodes().get(0).id();
         String prefix = firstId.substring(0, firstId.length() - 1);
-        for (int i = 0; i < listed.size(); i++) {
-            Node node = listed.get(i);
-            if (!node.id().equals(prefix + i) || !Integer.toString(i).equals(node.attribute(Listing.ORDER))) {
-                throw new RefusedNodeException(
-                        unnumbered,
-                        Listing.ORDER,
-                        "node " + unnumbered.quotedId() + " needs an order in a "
-                                + topology.rule().type()
-                                + " placement: use ids that count from 0 without a gap, such as db-0 and db-1, or "
-                                + "number the nodes with Node.withAttribute(\"order\", …); nothing was built");
-            }
+        List<Node> numbered = new ArrayList<>();
+        for (int i = 0; i < topology.nodes().size(); i++) {
+            String order = Integer.toString(i);
+            numbered.add(topology.node(prefix + order)
+                    .filter(node -> order.equals(Objects.requireNonNullElse(node.attribute(Listing.ORDER), order)))
+                    .orElseThrow(() -> missingOrder(unnumbered, topology))
+                    .withAttribute(Listing.ORDER, order));
         }
-        return numbered;
+        return topology.withRuleAndNodes(topology.rule(), numbered);
+    }
+
+    private static RefusedNodeException missingOrder(Node node, Topology topology) {
+        return new RefusedNodeException(
+                node,
+                Listing.ORDER,
+                "node " + node.quotedId() + " needs an order in a "
+                        + topology.rule().type()
+                        + " placement: use ids that count from 0 without a gap, such as db-0 and db-1, or "
+                        + "number the nodes with Node.withAttribute(\"order\", …); nothing was built");
     }
 }

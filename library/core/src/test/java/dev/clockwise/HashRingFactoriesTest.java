@@ -46,6 +46,7 @@ class HashRingFactoriesTest {
 
         assertThat(ring.placement().nodes())
                 .isEqualTo(HashRing.numbered("db-", indexes(12)).placement().nodes());
+        assertThat(ring.members().values()).as("the list for a restart").containsExactlyElementsOf(indexes(12));
         assertThat(LongStream.range(0, 1000).filter(change::moves).mapToObj(change::target))
                 .containsOnly(9, 10, 11);
     }
@@ -59,6 +60,17 @@ class HashRingFactoriesTest {
                 .withMessageContaining("\"" + id + "\" needs an order")
                 .withMessageContaining("count from 0 without a gap");
         assertThat(ring.members()).hasSize(3);
+    }
+
+    @Test
+    void shardKeepsItsNumberWhenItReturnsOrGetsAZone() {
+        HashRing<Integer> ring = HashRing.numbered("db-", indexes(4));
+        List<Node> nodes = ring.placement().nodes();
+        ring.remove("db-1");
+        ring.put("db-1", 1);
+        assertThat(ring.placement().nodes()).isEqualTo(nodes);
+        ring.put(Node.of("db-1").withZone("east"), 1);
+        assertThat(ring.placement().nodes()).contains(nodes.get(1).withZone("east"));
     }
 
     private static List<Integer> indexes(int count) {

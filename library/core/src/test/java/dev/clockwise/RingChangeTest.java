@@ -103,6 +103,18 @@ class RingChangeTest {
     }
 
     @Test
+    void previewRefusesTwoMembersWithOneStore() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ring.previewPut("d", 2))
+                .withMessageContaining("\"b\" and \"d\" have equal values");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ring.previewReplaceAll(Map.of("a", 1, "b", 2, "renamed", 3)))
+                .withMessageContaining("\"c\" and \"renamed\" have equal values");
+        ring.put("d", 2);
+        assertThatIllegalArgumentException().isThrownBy(() -> ring.previewRemove("d"));
+    }
+
+    @Test
     void rangesAreSplitWhereTheSignChangesAndWhereTheRingWraps() {
         Topology before = Topology.of(RingRule.TOKENS, nodeAt("a", 100), nodeAt("b", -100));
         HashRing<String> tokens = HashRing.of(before, Node::id);

@@ -60,7 +60,7 @@ final class SuccessorAnalysis {
 
     /**
      * Returns whether the single-pass analysis is valid for this placement and finishes within seconds. For slot
-     * placements, the cost is slots times nodes.
+     * placements, the cost is slots times nodes. Enumerated placements have the same limit already.
      */
     static boolean supports(Placement placement) {
         return Candidates.hasMinimalMovement(placement.topology().rule())

@@ -6,6 +6,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.placement.BucketOwnership;
+import dev.clockwise.placement.EnumeratedArcs;
 import dev.clockwise.placement.Partition;
 import dev.clockwise.placement.RankedOwnership;
 import dev.clockwise.placement.Ranking;
@@ -54,16 +55,18 @@ public final class ExpectedMovement {
         if (unrelated) {
             return independentFlows(before, after);
         }
-        if (before.ownership() instanceof RendezvousOwnership from
-                && after.ownership() instanceof RendezvousOwnership to) {
+        if (EnumeratedArcs.unwrap(before.ownership()) instanceof RendezvousOwnership from
+                && EnumeratedArcs.unwrap(after.ownership()) instanceof RendezvousOwnership to) {
             return new RendezvousFlows(from, to).flows();
         }
-        if (before.ownership() instanceof RankedOwnership from && after.ownership() instanceof RankedOwnership to) {
+        if (EnumeratedArcs.unwrap(before.ownership()) instanceof RankedOwnership from
+                && EnumeratedArcs.unwrap(after.ownership()) instanceof RankedOwnership to) {
             return from.kind() == Ranking.Kind.DRAW
                     ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
                     : jumpFlows(from.listed(), to.listed());
         }
-        if (before.ownership() instanceof BucketOwnership from && after.ownership() instanceof BucketOwnership to) {
+        if (EnumeratedArcs.unwrap(before.ownership()) instanceof BucketOwnership from
+                && EnumeratedArcs.unwrap(after.ownership()) instanceof BucketOwnership to) {
             return BucketFlows.of(from, to);
         }
         return independentFlows(before, after);
@@ -71,8 +74,8 @@ public final class ExpectedMovement {
 
     /** Returns false only if both placements use a {@link Ranking} and the rankings differ. */
     private static boolean haveCompatibleRankings(Placement before, Placement after) {
-        return !(before.ownership() instanceof RankedOwnership from)
-                || !(after.ownership() instanceof RankedOwnership to)
+        return !(EnumeratedArcs.unwrap(before.ownership()) instanceof RankedOwnership from)
+                || !(EnumeratedArcs.unwrap(after.ownership()) instanceof RankedOwnership to)
                 || from.ranking().equals(to.ranking());
     }
 

@@ -44,7 +44,7 @@ public final class SignedRanges {
     public static List<MovedRange<Node>> between(Placement before, Placement after) {
         findObstacle(before, after).ifPresent(obstacle -> {
             throw new UnsupportedOperationException("the moving keys form no ranges, because " + obstacle
-                    + ": scan the keys, and compare their owners or call RingChange.moves");
+                    + ": scan each node for the keys that have another owner after the change");
         });
         Arcs arcsBefore = (Arcs) before.ownership();
         Arcs arcsAfter = (Arcs) after.ownership();

@@ -23,6 +23,9 @@ public final class EnumeratedArcs implements Arcs {
 
     private static final BigInteger MAX_POSITIONS = BigInteger.ONE.shiftLeft(20);
 
+    /** A lookup may visit every node, so this limits a pass over all positions to about a second. */
+    private static final long MAX_POSITIONS_TIMES_NODES = 1L << 27;
+
     private final ExpectedOwnership source;
     private final int cells;
 
@@ -34,9 +37,16 @@ public final class EnumeratedArcs implements Arcs {
     /** Returns the ownership as arcs if it is computed per position and keys reach few positions, and else as is. */
     static Ownership ifSmall(Ownership ownership, PositionHash keyHash) {
         BigInteger reachable = KeyMeasure.reachablePositions(keyHash);
-        return ownership instanceof ExpectedOwnership computed && reachable.compareTo(MAX_POSITIONS) <= 0
+        return ownership instanceof ExpectedOwnership computed
+                        && reachable.compareTo(MAX_POSITIONS) <= 0
+                        && reachable.longValueExact() * computed.nodes().size() <= MAX_POSITIONS_TIMES_NODES
                 ? new EnumeratedArcs(computed, reachable.intValueExact())
                 : ownership;
+    }
+
+    /** Returns the ownership that these arcs enumerate, or the argument itself if it is another kind. */
+    public static Ownership unwrap(Ownership ownership) {
+        return ownership instanceof EnumeratedArcs arcs ? arcs.source : ownership;
     }
 
     @Override

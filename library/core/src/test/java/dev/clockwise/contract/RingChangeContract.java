@@ -12,6 +12,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.Arcs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -76,7 +77,7 @@ public interface RingChangeContract extends PlacementSubject {
         } else {
             assertThatExceptionOfType(UnsupportedOperationException.class)
                     .isThrownBy(change::movedRanges)
-                    .withMessageContaining("RingChange.moves");
+                    .withMessageContaining("scan each node");
         }
     }
 
@@ -85,7 +86,7 @@ public interface RingChangeContract extends PlacementSubject {
     }
 
     private static void assertRanges(SplittableRandom random, HashRing<String> ring, RingChange<String> change) {
-        TreeMap<Long, MovedRange<String>> ranges = new TreeMap<>();
+        NavigableMap<Long, MovedRange<String>> ranges = new TreeMap<>();
         List<Long> positions = new ArrayList<>(List.of(0L, -1L, Long.MIN_VALUE, Long.MAX_VALUE));
         for (MovedRange<String> range : change.movedRanges()) {
             if (!ranges.isEmpty() && ranges.lastEntry().getValue().to() >= range.from()) {
@@ -111,7 +112,7 @@ public interface RingChangeContract extends PlacementSubject {
 
     /** Uses no assertion library, because it runs for both ends of thousands of ranges. */
     private static void requireMove(
-            TreeMap<Long, MovedRange<String>> ranges, long position, String source, String target) {
+            NavigableMap<Long, MovedRange<String>> ranges, long position, String source, String target) {
         Optional<List<String>> selected = Optional.ofNullable(ranges.floorEntry(position))
                 .filter(entry -> entry.getValue().contains(position))
                 .map(entry ->

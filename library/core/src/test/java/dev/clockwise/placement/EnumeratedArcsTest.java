@@ -112,6 +112,20 @@ class EnumeratedArcsTest {
         assertThat(methodFor((1 << 20) + 1)).isEqualTo(Method.EXPECTED);
     }
 
+    @Test
+    void manyNodesLowerTheLimit() {
+        PlacementRule rule = new RendezvousRule(PositionHash.of(HashFunction.XXH3_64, Space.bits(20)));
+        assertThat(place(rule, 128).ownership()).isInstanceOf(Arcs.class);
+        assertThat(place(rule, 129).ownership()).isInstanceOf(ExpectedOwnership.class);
+        assertThat(Movement.of(place(rule, 128), place(rule, 129)).moved()).isEqualTo(Share.of(1, 129));
+    }
+
+    @Test
+    void expectedMovementRemainsAvailable() {
+        PlacementRule rule = new RendezvousRule(PositionHash.of(HashFunction.XXH3_64, Space.modulus(1024)));
+        assertThat(Movement.expected(place(rule, 4), place(rule, 5)).moved()).isEqualTo(Share.of(1, 5));
+    }
+
     private static Method methodFor(int positions) {
         PositionHash hash = PositionHash.of(HashFunction.XXH3_64, Space.modulus(positions));
         return Balance.of(place(new RendezvousRule(hash), 2)).method();

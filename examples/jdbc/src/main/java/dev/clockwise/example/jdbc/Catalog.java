@@ -1,12 +1,13 @@
 package dev.clockwise.example.jdbc;
 
+import dev.clockwise.PlacementRule;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import javax.sql.DataSource;
 
-/** One durable row with the ring's members and the phase of the migration. A restarted process needs nothing else. */
+/** One durable row with the ring's rule, its members and the phase of the migration. A restarted process needs nothing else. */
 public record Catalog(DataSource database) {
 
     enum Phase {
@@ -24,8 +25,22 @@ public record Catalog(DataSource database) {
     public void create(Set<String> members) throws SQLException {
         String ids = join(members);
         Sql.update(
-                database, "CREATE TABLE ring_state (phase VARCHAR(8), old_ids VARCHAR(4000), new_ids VARCHAR(4000))");
-        Sql.update(database, "INSERT INTO ring_state VALUES (?, ?, ?)", Phase.STABLE.name(), ids, ids);
+                database,
+                "CREATE TABLE ring_state"
+                        + " (phase VARCHAR(8), old_ids VARCHAR(4000), new_ids VARCHAR(4000), ring_rule VARCHAR(4000))");
+        Sql.update(database, "INSERT INTO ring_state VALUES (?, ?, ?, NULL)", Phase.STABLE.name(), ids, ids);
+    }
+
+    /** Records the rule at the first start. Later, refuses any other, which would look for rows in the wrong shards. */
+    void requireRule(PlacementRule rule) throws SQLException {
+        String name = rule.type() + " " + rule.canonical();
+        Sql.update(database, "UPDATE ring_state SET ring_rule = ? WHERE ring_rule IS NULL", name);
+        String stored = Sql.query(database, 1, row -> row.getString(1), "SELECT ring_rule FROM ring_state")
+                .get(0);
+        if (!stored.equals(name)) {
+            throw new IllegalArgumentException(
+                    "the rows were placed by " + stored + ", not by " + name + ": use the original ring factory");
+        }
     }
 
     State load() throws SQLException {

@@ -29,7 +29,7 @@ public final class Resharder {
      * Rebuilds the ring from the catalog, and queues the remaining steps of an interrupted migration.
      *
      * @param shards all databases by id, including those that are about to join or have not finished leaving
-     * @param ringFactory such as {@code HashRing::slots}. It must be the same at every start
+     * @param ringFactory such as {@code HashRing::slots}. A start with another rule than the first is refused
      */
     public Resharder(
             Catalog catalog, Map<String, Shard> shards, Function<Map<String, Shard>, HashRing<Shard>> ringFactory)
@@ -38,6 +38,7 @@ public final class Resharder {
         this.shards = Map.copyOf(shards);
         Catalog.State state = catalog.load();
         ring = ringFactory.apply(shardsOf(state.before()));
+        catalog.requireRule(ring.placement().topology().rule());
         table = new ShardedTable(ring);
         RingChange<Shard> change = ring.previewReplaceAll(shardsOf(state.after()));
         if (state.phase() == Phase.COPYING) {

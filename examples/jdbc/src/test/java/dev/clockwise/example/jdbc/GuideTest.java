@@ -85,16 +85,26 @@ class GuideTest {
         }
 
         RingChange<Shard> change = ring.previewPut("db-3", added);
-        for (Shard source : change.membersBefore().values()) {
-            for (Row row : allRows(source)) {
-                if (change.moves(row.id())) {
+        for (Shard shard : change.membersBefore().values()) {
+            for (Row row : allRows(shard)) {
+                if (!change.target(row.id()).equals(shard)) {
                     change.target(row.id()).insert(row);
                 }
             }
         }
-        ring.apply(change);
+        ring.apply(change); // record the new members durably before you delete anything or resume the writes
+        for (Shard shard : change.membersBefore().values()) {
+            for (Row row : allRows(shard)) {
+                if (!change.target(row.id()).equals(shard)) {
+                    shard.delete(row.id());
+                }
+            }
+        }
 
         assertThat(allRows(added)).isNotEmpty();
+        for (Shard shard : ring.members().values()) {
+            assertThat(allRows(shard)).allMatch(row -> ring.locate(row.id()).equals(shard));
+        }
         for (long id = 0; id < 100; id++) {
             assertThat(ring.locate(id).find(id)).isPresent();
         }

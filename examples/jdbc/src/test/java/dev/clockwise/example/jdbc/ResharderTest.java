@@ -58,6 +58,13 @@ class ResharderTest {
     }
 
     @Test
+    void restartWithAnotherRuleIsRefused() {
+        assertThatThrownBy(() -> new Resharder(databases.catalog(), shards, HashRing::slots))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("use the original ring factory");
+    }
+
+    @Test
     void dualWriteThatFailsJustBeforeThePauseIsRepaired() throws SQLException {
         copyAllRanges();
         writeAllWhileTargetIsDown();
@@ -128,6 +135,7 @@ class ResharderTest {
 
     @Test
     void placementWithoutRangesIsRefusedBeforeTheIntentIsRecorded() throws SQLException {
+        Sql.update(databases.catalog().database(), "UPDATE ring_state SET ring_rule = NULL");
         Resharder resharder =
                 new Resharder(databases.catalog(), shards, members -> HashRing.of(RendezvousRule.NATIVE, members));
         assertThatThrownBy(() -> resharder.start(FOUR)).isInstanceOf(UnsupportedOperationException.class);

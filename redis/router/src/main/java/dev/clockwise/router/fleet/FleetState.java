@@ -172,18 +172,20 @@ final class FleetState {
                 lease.remove(MovingKeys.server(node));
             }
         }
-        for (Node node : after.nodes()) {
-            if ((table.isOut(node) || table.isReturning(node))
-                    && !Endpoint.of(node).isIn(before)) {
-                healthOf(node).requireReadmission();
-            }
-        }
+        List<NodeHealth> readdressed = after.nodes().stream()
+                .filter(node -> table.isOut(node) || table.isReturning(node))
+                .filter(node -> !Endpoint.of(node).isIn(before))
+                .map(this::healthOf)
+                .toList();
+        readdressed.forEach(NodeHealth::requireReadmission);
         if (next.membership() != null) {
             startFailoverWait();
         }
         updateTable(table.isOverdue() && next.version() == table.version() ? next.asOverdue() : next);
         beforeListeners.run();
         after.nodes().forEach(node -> healthOf(node).updateNode(node));
+        // The loops connected before this table was published. Without health checks, no other event would follow.
+        readdressed.forEach(NodeHealth::onConnected);
         if (!onlySlotsChanged) {
             options.events().forEach(events -> events.onTopology(next.revision()));
         }

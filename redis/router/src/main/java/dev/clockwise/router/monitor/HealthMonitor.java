@@ -82,7 +82,7 @@ public final class HealthMonitor {
 
     /** Creates and starts a monitor for an embedded router. */
     public static HealthMonitor startFor(RedisRouter router, TopologySource source) {
-        HealthMonitor monitor = new HealthMonitor(router, source, table -> Balance.of(table.placement()));
+        HealthMonitor monitor = new HealthMonitor(router, source, new BalanceCache()::shares);
         monitor.start();
         return monitor;
     }

@@ -3,13 +3,13 @@ package dev.clockwise.server.admin.status;
 import dev.clockwise.Balance;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.monitor.BalanceCache;
 import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.rejection.RejectionMeter;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.topology.TopologySource;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The admin server's view of one fleet (an entry under {@code clusters}): its listener, health monitor and node shares.
@@ -19,8 +19,7 @@ public final class ServedCluster {
     private final RedisListener listener;
     private final CommandTarget target;
     private final HealthMonitor monitor;
-    private @Nullable RoutingTable cachedTable;
-    private @Nullable Balance cachedBalance;
+    private final BalanceCache balances = new BalanceCache();
 
     public ServedCluster(RedisListener listener, CommandTarget target) {
         this.target = target;
@@ -29,16 +28,9 @@ public final class ServedCluster {
         listener.secretFiles().forEach(monitor::addSecretFile);
     }
 
-    /**
-     * Returns the node shares for a routing table. The last result is cached, because it is expensive to compute for a
-     * large ring.
-     */
-    public synchronized Balance shares(RoutingTable table) {
-        if (cachedBalance == null || cachedTable != table) {
-            cachedBalance = Balance.of(table.placement());
-            cachedTable = table;
-        }
-        return cachedBalance;
+    /** Returns the node shares for a routing table. */
+    public Balance shares(RoutingTable table) {
+        return balances.shares(table);
     }
 
     public RedisListener listener() {
