@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the node shares of the latest placement. They can take a second to compute, and each change of a node's health
- * creates a new routing table. Thread-safe.
+ * creates a new routing table. Not thread-safe.
  */
 public final class BalanceCache {
     private @Nullable Placement placement;
@@ -15,7 +15,7 @@ public final class BalanceCache {
 
     /** Returns the node shares of a table's placement. */
     @SuppressWarnings("ReferenceEquality") // tables share a placement until the topology changes
-    public synchronized Balance shares(RoutingTable table) {
+    public Balance shares(RoutingTable table) {
         if (balance == null || placement != table.placement()) {
             balance = Balance.of(table.placement());
             placement = table.placement();

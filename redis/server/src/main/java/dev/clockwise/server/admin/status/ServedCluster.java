@@ -29,7 +29,7 @@ public final class ServedCluster {
     }
 
     /** Returns the node shares for a routing table. */
-    public Balance shares(RoutingTable table) {
+    public synchronized Balance shares(RoutingTable table) {
         return balances.shares(table);
     }
 
