@@ -371,7 +371,7 @@ public final class Movement {
      * hash.
      */
     public boolean hasRanges() {
-        return newIds.isEmpty() && SignedRanges.findObstacle(before, after).isEmpty();
+        return newIds.isEmpty() && SignedRanges.unsupportedReason(before, after).isEmpty();
     }
 
     /**

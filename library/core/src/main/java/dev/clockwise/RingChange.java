@@ -21,8 +21,9 @@ import java.util.UUID;
  * shards.apply(change);
  * }</pre>
  *
- * <p><b>A copy misses the writes that arrive after it.</b> Either stop the writes until the change is applied, or also
- * send each write of a key that {@linkplain #moves(String) moves} to its {@linkplain #target(String) target}.
+ * <p><b>A copy misses the writes that arrive after it.</b> Stop the writes until the change is applied, or follow
+ * the protocol in {@code docs/guides/resharding-a-database.md}. Dual writes alone are not enough, because the copy can
+ * overwrite them.
  *
  * <p>A change describes only owners, not replicas. Its answers stay the same whatever happens to the ring, so it can
  * also guide the removal of the old copies. Immutable and thread-safe.
@@ -41,17 +42,21 @@ public final class RingChange<T> {
                             ? "after it, because the keys would have no target: keep a member"
                             : "before it, because there are no keys to move: use put or replaceAll"));
         }
-        // Either guess can lose data: a new store would stay empty, or the keys of the same store would be deleted.
-        before.members().forEach((id, value) -> {
-            if (!value.equals(after.members().getOrDefault(id, value))) {
+        requireUnchangedValues(before.members(), after.members());
+        requireDistinctValues(before.members(), after.members());
+        this.before = before;
+        this.after = after;
+    }
+
+    /** A new value may be an empty store, which needs all keys, or the same store, which must keep them. */
+    private static <T> void requireUnchangedValues(Map<String, T> before, Map<String, T> after) {
+        before.forEach((id, value) -> {
+            if (!value.equals(after.getOrDefault(id, value))) {
                 throw new IllegalArgumentException("cannot preview a new value for member " + Node.quoted(id)
                         + ", because it is unknown whether that value has the member's keys: "
                         + "if it does, use put; otherwise, add it under a new id");
             }
         });
-        requireDistinctValues(before.members(), after.members());
-        this.before = before;
-        this.after = after;
     }
 
     /** A key that moved between two ids of one store would be copied onto itself, and then deleted. */
@@ -134,7 +139,7 @@ public final class RingChange<T> {
 
     /** Returns whether {@link #movedRanges} is available; see {@link Movement#hasRanges}. */
     public boolean hasRanges() {
-        return SignedRanges.findObstacle(before(), after()).isEmpty();
+        return SignedRanges.unsupportedReason(before(), after()).isEmpty();
     }
 
     /**

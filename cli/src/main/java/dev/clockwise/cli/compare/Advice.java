@@ -148,7 +148,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
             this.layoutRatio = comparison.rows().stream()
                     .map(ComparisonRow::copies)
                     .filter(Objects::nonNull)
-                    .filter(copies -> copies.minMaxOverMean() > thresholds.maxRatio())
+                    .filter(copies -> copies.maxOverMeanLowerBound() > thresholds.maxRatio())
                     .findFirst()
                     .map(copies -> copies.layoutRatio(thresholds.maxRatio()))
                     .orElse(1.0);
@@ -169,7 +169,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
         }
 
         private boolean hasEvenCopies(ComparisonRow row) {
-            return row.copies() == null || row.copies().minMaxOverMean() <= thresholds.maxRatio() * layoutRatio;
+            return row.copies() == null || row.copies().maxOverMeanLowerBound() <= thresholds.maxRatio() * layoutRatio;
         }
 
         /** Returns the worst max/mean after a single node failure, or 0 if unknown. */

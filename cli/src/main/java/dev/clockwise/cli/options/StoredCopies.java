@@ -47,7 +47,7 @@ public record StoredCopies(Placement placement, int replicas, Map<String, Share>
     }
 
     /** Returns the max/mean that remains after subtracting the sampling error. */
-    public double minMaxOverMean() {
+    public double maxOverMeanLowerBound() {
         return balance.nodes().stream().mapToDouble(this::minRatio).max().orElse(0);
     }
 
@@ -65,7 +65,7 @@ public record StoredCopies(Placement placement, int replicas, Map<String, Share>
                 .map(node -> Node.of(node.id()).withWeight(node.weight()).withZone(node.zone()))
                 .toList();
         StoredCopies reference = of(Placement.of(Topology.of(RendezvousRule.NATIVE, nodes)), replicas);
-        return reference.minMaxOverMean() > limit
+        return reference.maxOverMeanLowerBound() > limit
                 ? reference.balance.maxOverMean().toDouble()
                 : 1;
     }
@@ -89,7 +89,7 @@ public record StoredCopies(Placement placement, int replicas, Map<String, Share>
                                     + " similar weights"
                             : "give the nodes similar weights, or use more nodes");
         }
-        if (minMaxOverMean() > limit.toDouble() * layoutRatio) {
+        if (maxOverMeanLowerBound() > limit.toDouble() * layoutRatio) {
             remedies.add("the " + placement.topology().rule().type()
                     + " placement spreads copies unevenly over these nodes, so find a more even one with "
                     + compareCommand);

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * that value. The total load includes acquisitions in progress. Releasing does not rebalance, so a node can end up
  * above its capacity; it then receives no new keys until it is below again.
  *
- * <p>At light load, that capacity is only 1 or 2, so many keys leave their owner. A {@linkplain #of(Placement, Number,
+ * <p>If the total load is low, that capacity is only 1 or 2, so many keys leave their owner. A {@linkplain #of(Placement, Number,
  * int) minimum capacity} prevents this. To follow the members and values of a {@code HashRing}, use {@link BoundedRing}.
  *
  * <pre>{@code

@@ -15,15 +15,15 @@ public final class SignedRanges {
     private SignedRanges() {}
 
     /** Returns why no ranges select exactly the moving keys, or empty if there are such ranges. */
-    public static Optional<String> findObstacle(Placement before, Placement after) {
-        return findObstacle(before)
-                .or(() -> findObstacle(after))
+    public static Optional<String> unsupportedReason(Placement before, Placement after) {
+        return unsupportedReason(before)
+                .or(() -> unsupportedReason(after))
                 .or(() -> before.keyHash().equals(after.keyHash())
                         ? Optional.empty()
                         : Optional.of("the key hash changes, and with it the position of each key"));
     }
 
-    private static Optional<String> findObstacle(Placement placement) {
+    private static Optional<String> unsupportedReason(Placement placement) {
         if (!(placement.ownership() instanceof Arcs) || !placement.hasPositions()) {
             return Optional.of(placement.topology().rule().type() + " does not assign keys by range");
         }
@@ -39,11 +39,11 @@ public final class SignedRanges {
     /**
      * Returns the ranges in ascending signed order, in time linear in the number of arcs.
      *
-     * @throws UnsupportedOperationException if there is an {@linkplain #findObstacle obstacle}
+     * @throws UnsupportedOperationException if ranges are {@linkplain #unsupportedReason not supported}
      */
     public static List<MovedRange<Node>> between(Placement before, Placement after) {
-        findObstacle(before, after).ifPresent(obstacle -> {
-            throw new UnsupportedOperationException("the moving keys form no ranges, because " + obstacle
+        unsupportedReason(before, after).ifPresent(reason -> {
+            throw new UnsupportedOperationException("the moving keys form no ranges, because " + reason
                     + ": scan each node for the keys that have another owner after the change");
         });
         Arcs arcsBefore = (Arcs) before.ownership();

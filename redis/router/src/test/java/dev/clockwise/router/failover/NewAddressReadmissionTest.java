@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A rerouted node that gets a new address is readmitted, which deletes its keys from the node that stood in for it. */
+/** A rerouted node that gets a new address is readmitted, which deletes its keys from the fallback node. */
 @Tag("long")
 class NewAddressReadmissionTest {
 

@@ -75,7 +75,7 @@ public final class Demo {
                 long count = 0;
                 for (; !threads.isShutdown(); count++) {
                     client.sendOperation();
-                    Thread.sleep(2);
+                    Thread.sleep(2); // paces the traffic
                 }
                 return count;
             }));

@@ -32,7 +32,7 @@ final class UnservedKeysHeadline {
         String databases = Formatting.list(
                 unserved.keySet().stream().map(database -> "db" + database).toList(), MAX_LISTED);
         int needed = unserved.lastKey() + 1;
-        Optional<String> obstacle = findObstacle(fleet, needed);
+        Optional<String> obstacle = unsupportedReason(fleet, needed);
         return Optional.of(new Headline(
                 Headline.Level.WARNING,
                 "unserved-keys",
@@ -48,7 +48,7 @@ final class UnservedKeysHeadline {
     }
 
     /** Returns why raising the count is not enough. */
-    private static Optional<String> findObstacle(FleetSnapshot fleet, int needed) {
+    private static Optional<String> unsupportedReason(FleetSnapshot fleet, int needed) {
         if (fleet.table().isCluster()
                 || fleet.table().revision().storedReplicas() > 1
                 || needed > Topology.MAX_DATABASES) {
