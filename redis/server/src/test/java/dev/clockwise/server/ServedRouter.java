@@ -33,7 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A router of a {@link TestFleet} behind the product's listener, with an admin server. */
 public final class ServedRouter extends TestRouter {
     /** The hash of the password "right". */
-    static final String PASSWORD_HASH =
+    public static final String PASSWORD_HASH =
             "pbkdf2-sha256:100000:KsHW2VIcyj/mHJcHPIcgBQ==:" + "BxftUxpC4pAjmVJfKdGVcQ3n7oDbhiSL2aT5LQ/mv/Q=";
 
     /** Matches the topology field of a cluster that is written in flow style. */
