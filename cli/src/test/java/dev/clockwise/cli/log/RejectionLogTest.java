@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.rejection.RejectionMeter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,8 +18,15 @@ class RejectionLogTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Logs logs = Logs.start(new PrintStream(out, true, UTF_8), LogFormat.TEXT, System::nanoTime)) {
             for (int second = 0; second <= 100; second++) {
-                meter.record("rename", "CROSSNODE keys (secret at a): tag them", "app:1", SECONDS.toNanos(second));
-                meter.record("get", "ERR syntax error", "app:1", 0);
+                meter.record(
+                        ErrorPrefix.CROSSNODE
+                                .error("keys (")
+                                .withKeys("secret at a", ")")
+                                .withRemedy("tag them")
+                                .withCommand("rename"),
+                        "app:1",
+                        SECONDS.toNanos(second));
+                meter.record(RouterError.SYNTAX.withCommand("get"), "app:1", 0);
             }
             logs.flush();
         }

@@ -7,7 +7,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
-import dev.clockwise.router.connection.RouterError;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.transport.EventLoops;
@@ -29,6 +28,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 Router.class,
                 List.of(
                         "dev.clockwise.router.health",
+                        "dev.clockwise.router.error",
                         "dev.clockwise.router.io",
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.connection",
@@ -156,7 +156,9 @@ class ArchitectureTest extends ModuleArchitecture {
     void errorRepliesAreRouterErrorsSoThatTheyAreCounted() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(RouterError.class, ReplyMerger.class)
+                .doNotHaveSimpleName("ErrorBuffer")
+                .and()
+                .doNotBelongToAnyOf(ReplyMerger.class)
                 .should()
                 .callMethod(RespWriter.class, "error", String.class)
                 .check(classes);

@@ -4,6 +4,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.CommandTable;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
@@ -55,7 +56,7 @@ public final class RouterRequirements {
 
     private int lastDatabase;
 
-    void add(CommandSpec spec, Request request, MonitorLine line, @Nullable String error) {
+    void add(CommandSpec spec, Request request, MonitorLine line, @Nullable Refusal refusal) {
         String target = spec.targetDatabaseIndex(request) > 0 ? line.word(spec.targetDatabaseIndex(request)) : "";
         addDatabase(Math.max(
                 line.database(), !target.isEmpty() && target.matches("\\d{1,9}") ? Integer.parseInt(target) : 0));
@@ -72,8 +73,8 @@ public final class RouterRequirements {
         }
         unixSocket |= line.client().startsWith("unix:");
         largestValue = Math.max(largestValue, line.longestWord());
-        if (error != null && error.contains(" is refused: ")) {
-            reject(Operation.displayName(spec.name()), error.split(" is refused: ", 2)[1]);
+        if (refusal != null) {
+            reject(Operation.displayName(spec.name()), refusal.reasonAndRemedy());
         }
         if (!client.equals(line.client()) || spec.name().equals("multi")) {
             notTransactional = null;

@@ -121,7 +121,7 @@ public final class TrafficAnalyzer {
             } else {
                 seenCommands.add(spec.name());
                 List<String> keys = findKeys(spec, request, line);
-                requirements.add(spec, request, line, inScript ? null : positions.error());
+                requirements.add(spec, request, line, inScript ? null : positions.refusal());
                 analyze(spec, request, line, keys, inScript);
             }
         } finally {

@@ -9,13 +9,15 @@ import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
@@ -26,9 +28,11 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Base class for backends. Sends each command to the nodes that the planner selects, and relays their replies as they
@@ -36,7 +40,9 @@ import java.util.regex.Pattern;
  */
 public abstract class AbstractBackend implements Backend {
     private static final int SCAN_PAGE_SIZE = 1000;
-    private static final Pattern UNREACHABLE_ERROR = Pattern.compile("-(NODEDOWN|OUTCOMEUNKNOWN|LOADING|BUSY) ");
+    private static final Pattern NOT_READY_ERROR = Pattern.compile("-(LOADING|BUSY) ");
+    private static final Set<ErrorPrefix> UNREACHABLE_PREFIXES =
+            Set.of(ErrorPrefix.NODEDOWN, ErrorPrefix.OUTCOMEUNKNOWN, ErrorPrefix.BUSY);
     private static final byte[] MULTI = RespConversions.toArgument("*1\r\n$5\r\nMULTI\r\n");
     private static final byte[] EXEC = RespConversions.toArgument("*1\r\n$4\r\nEXEC\r\n");
 
@@ -66,8 +72,8 @@ public abstract class AbstractBackend implements Backend {
     }
 
     @Override
-    public String refusalOf(CommandSpec spec) {
-        return spec.routingMode() == RoutingMode.REFUSED ? spec.refusalError() : "";
+    public @Nullable Refusal refusalOf(CommandSpec spec) {
+        return spec.routingMode() == RoutingMode.REFUSED ? spec.refusal() : null;
     }
 
     @Override
@@ -127,9 +133,7 @@ public abstract class AbstractBackend implements Backend {
         return (spec, plan, replies, client) -> {
             List<ByteBuf> answered = new ArrayList<>();
             for (int i = 0; i < replies.length; i++) {
-                if (!UNREACHABLE_ERROR
-                        .matcher(replies[i].toString(StandardCharsets.UTF_8))
-                        .lookingAt()) {
+                if (!isUnreachable(replies[i])) {
                     answered.add(replies[i]);
                 } else {
                     scripts.reloadLater(table, plan.parts().get(i).node());
@@ -137,6 +141,15 @@ public abstract class AbstractBackend implements Backend {
             }
             return joiner.join(spec, plan, answered.isEmpty() ? replies : answered.toArray(ByteBuf[]::new), client);
         };
+    }
+
+    private static boolean isUnreachable(ByteBuf reply) {
+        RouterError error = RouterError.in(reply);
+        return error != null
+                ? UNREACHABLE_PREFIXES.contains(error.prefix())
+                : NOT_READY_ERROR
+                        .matcher(reply.toString(StandardCharsets.UTF_8))
+                        .lookingAt();
     }
 
     /** Sends a command with any number of keys. */
@@ -201,7 +214,7 @@ public abstract class AbstractBackend implements Backend {
                 if (!joined.isCancelled() && tryRetry(command, part.node(), failure)) {
                     joined.cancel();
                 } else {
-                    joined.put(index, RouterError.of(failure.error()));
+                    joined.put(index, failure.error().encode());
                 }
                 command.request().release();
             }

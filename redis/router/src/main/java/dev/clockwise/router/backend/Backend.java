@@ -5,12 +5,14 @@ import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes commands on the nodes of one routing table. A backend decides which keys may be used together, where a
@@ -28,8 +30,9 @@ public interface Backend {
     /** Returns the redirect policy for dedicated connections. On shared connections, the backend follows redirects itself. */
     RedirectPolicy redirects();
 
-    /** Returns the error if clients may not use a command, or an empty string. */
-    String refusalOf(CommandSpec spec);
+    /** Returns why clients may not use a command, or null if they may. */
+    @Nullable
+    Refusal refusalOf(CommandSpec spec);
 
     /** Returns whether a command must wait until all earlier commands of its client have their replies. */
     boolean requiresEmptyPipeline(CommandSpec spec);

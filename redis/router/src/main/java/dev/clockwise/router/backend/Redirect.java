@@ -2,6 +2,9 @@ package dev.clockwise.router.backend;
 
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.io.ServerText;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
@@ -11,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Redis Cluster error which means that a command was not executed and may succeed if it is retried.
  *
- * @param error the complete error text
+ * @param error the server's reply, or the router's error for a call that failed
  */
-public record Redirect(Kind kind, String error) {
+public record Redirect(Kind kind, ErrorReply error) {
 
     private static final int MAX_ERROR_BYTES = 400;
 
@@ -65,12 +68,12 @@ public record Redirect(Kind kind, String error) {
             kind = Kind.DOWN;
         } else if (error.startsWith("EXECABORT Transaction discarded because of: ")) {
             return parse(error.substring(error.indexOf(':') + 2));
-        } else if (error.startsWith(RedisProtocol.DISCARDED_ERROR + " ")) {
-            return parse(error.substring(RedisProtocol.DISCARDED_ERROR.length() + 1));
+        } else if (error.startsWith(ErrorReply.DISCARDED + " ")) {
+            return parse(error.substring(ErrorReply.DISCARDED.length() + 1));
         } else {
             return null;
         }
-        return new Redirect(kind, error);
+        return new Redirect(kind, new ServerError(error));
     }
 
     /** Converts a failed call to a redirect, or returns null if the call is not safe to retry. */
@@ -85,12 +88,12 @@ public record Redirect(Kind kind, String error) {
 
     /** Returns whether the node reports the slot as unassigned, as a node does after leaving the cluster. */
     public boolean isSlotUnserved() {
-        return error.equals("CLUSTERDOWN Hash slot not served");
+        return error.text().equals("CLUSTERDOWN Hash slot not served");
     }
 
     /** Returns whether the node rejects only writes. A script may have run up to its first write. */
     public boolean isWriteRejection() {
-        return WRITE_REJECTED.matcher(error).matches();
+        return WRITE_REJECTED.matcher(error.text()).matches();
     }
 
     /** Returns whether the error specifies the node to retry on. */
@@ -100,14 +103,16 @@ public record Redirect(Kind kind, String error) {
 
     /** Returns the {@code HOST:PORT} of the node to retry on. */
     public String address() {
-        return error.substring(error.lastIndexOf(' ') + 1);
+        return error.text().substring(error.text().lastIndexOf(' ') + 1);
     }
 
     /** Returns the error for the client once retries are exhausted. Clients never receive MOVED or ASK. */
-    public String clientError() {
+    public ErrorReply clientError() {
         return kind == Kind.DOWN
                 ? error
-                : "TRYAGAIN the cluster is moving this slot (" + ServerText.sanitize(error)
-                        + "): the command was not executed; retry, and run clockwise check if the error persists";
+                : ErrorPrefix.TRYAGAIN
+                        .error("the cluster is moving this slot")
+                        .withDetail(ServerText.sanitize(error.text()), ": the command was not executed")
+                        .withRemedy("retry, and run clockwise check if the error persists");
     }
 }

@@ -31,8 +31,8 @@ final class ScriptSender {
 
     private static final Failure FLUSHED = new Failure(
             Failure.Kind.NO_SCRIPT,
-            "No matching script: the node lost its scripts, and repeating the call would reorder the pipeline; send the"
-                    + " call again, and send SCRIPT FLUSH through every router");
+            "No matching script: the node lost its scripts, and repeating the call would reorder the pipeline",
+            "send the call again, and send SCRIPT FLUSH through every router");
 
     private ScriptSender() {}
 

@@ -1,6 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
 import java.util.ArrayList;
@@ -70,13 +71,13 @@ final class PendingSubscribe {
      * Fails the command. If the node connection was lost, also disconnects the client: a client that resubscribes
      * automatically may ignore an error and wait forever, whereas a disconnect makes it retry.
      */
-    void fail(String error, boolean nodeLost) {
+    void fail(ErrorReply error, boolean nodeLost) {
         if (finished) {
             return;
         }
         finished = true;
         retainedTopics.forEach(topic -> topic.removePending(this));
-        pending.completeWithCallError(error);
+        pending.completeWithError(error);
         if (nodeLost && !subscriptions.isClosed()) {
             subscriptions.disconnect();
         }

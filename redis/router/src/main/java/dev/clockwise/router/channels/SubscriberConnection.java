@@ -4,6 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.connection.PushListener;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.NodeClient;
@@ -73,7 +75,7 @@ final class SubscriberConnection implements PushListener {
                     topic.onSubscribeFailed(
                             this,
                             subscription,
-                            redirect == null ? failed.error() : redirect.clientError(),
+                            redirect == null ? failed.clientError() : redirect.clientError(),
                             !failed.isErrorReply());
                 }
             }
@@ -144,7 +146,11 @@ final class SubscriberConnection implements PushListener {
                     topic.resubscribe(this);
                 } else {
                     topics.remove(topic);
-                    topic.onConnectionLost(this, "TRYAGAIN the slot of this channel has moved: subscribe again");
+                    topic.onConnectionLost(
+                            this,
+                            ErrorPrefix.TRYAGAIN
+                                    .error("the slot of this channel has moved")
+                                    .withRemedy(Remedy.afterColon("subscribe again")));
                 }
             }
         }

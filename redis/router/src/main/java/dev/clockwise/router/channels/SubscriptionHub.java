@@ -2,6 +2,8 @@ package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Backend;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -329,7 +331,9 @@ public final class SubscriptionHub implements TableWatcher {
                     reason,
                     affected.size());
         }
-        String error = "NODEDOWN node " + node.quotedId() + " is down (" + reason + "): nothing was subscribed";
+        RouterError error = ErrorPrefix.NODEDOWN
+                .error("node " + node.quotedId() + " is down")
+                .withDetail(reason, ": nothing was subscribed");
         affected.forEach(topic -> topic.onConnectionLost(connection, error));
     }
 }

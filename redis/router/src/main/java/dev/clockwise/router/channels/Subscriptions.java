@@ -3,6 +3,8 @@ package dev.clockwise.router.channels;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.wire.command.CommandSpec;
@@ -178,16 +180,17 @@ public final class Subscriptions {
         return !topics.isEmpty() && protocol() == RedisProtocol.RESP2 && isSubscribed();
     }
 
-    /** Returns the error for a command that subscriber mode forbids, or an empty string. */
-    public String checkAllowed(CommandSpec spec) {
+    /** Returns the error for a command that subscriber mode forbids, or null. */
+    public @Nullable RouterError checkAllowed(CommandSpec spec) {
         if (!isInSubscriberMode() || spec.routingMode() == RoutingMode.SUBSCRIBE) {
-            return "";
+            return null;
         }
         return switch (spec.name()) {
-            case "ping", "quit", "reset" -> "";
+            case "ping", "quit", "reset" -> null;
             default ->
-                "ERR Can't execute '" + spec.name() + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
-                        + " are allowed in this context";
+                ErrorPrefix.ERR.error("Can't execute '" + spec.name()
+                        + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
+                        + " are allowed in this context");
         };
     }
 

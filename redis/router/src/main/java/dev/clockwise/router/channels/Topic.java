@@ -1,6 +1,7 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.backend.Redirect;
+import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.route.Notifications;
 import java.util.LinkedHashMap;
@@ -239,7 +240,7 @@ final class Topic {
     }
 
     /** Fails the topic if the lost connection was to a current owner. */
-    void onConnectionLost(SubscriberConnection connection, String error) {
+    void onConnectionLost(SubscriberConnection connection, ErrorReply error) {
         NodeSubscription subscription = nodeSubscriptions.remove(connection);
         source = source == connection ? null : source;
         if (subscription != null && subscription.currentOwner) {
@@ -249,7 +250,7 @@ final class Topic {
 
     /** Called when a node rejects the subscription or cannot be reached. */
     void onSubscribeFailed(
-            SubscriberConnection connection, NodeSubscription subscription, String error, boolean nodeLost) {
+            SubscriberConnection connection, NodeSubscription subscription, ErrorReply error, boolean nodeLost) {
 
         if (nodeSubscriptions.remove(connection, subscription)) {
             connection.removeTopic(this);
@@ -286,7 +287,7 @@ final class Topic {
     }
 
     /** Fails the pending subscribe commands and disconnects the existing subscribers. */
-    void fail(String error, boolean nodeLost) {
+    void fail(ErrorReply error, boolean nodeLost) {
         for (PendingSubscribe request : List.copyOf(pendingSubscribes)) {
             request.fail(error, nodeLost);
         }

@@ -1,8 +1,9 @@
 package dev.clockwise.router.client;
 
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.rejection.RejectionMeter;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,15 +17,11 @@ public final class ClientMeter {
     private final LongAdder lostReplies = new LongAdder();
     private final RejectionMeter rejections = new RejectionMeter();
 
-    void recordRejection(ClientSession session, @Nullable String command, String error) {
-        // The request limits are much lower before a login, as in Redis.
-        boolean needsLogin =
-                error.startsWith("ERR Protocol error") && !session.requests().isLoggedIn();
-        rejections.record(
-                command == null ? "unknown" : command,
-                needsLogin ? "ERR Protocol error before login" : error,
-                session.sink().remoteAddress(),
-                session.loop().nanoTime());
+    void recordRejection(ClientSession session, RouterError error) {
+        rejections.record(error, session.sink().remoteAddress(), session.loop().nanoTime());
+        if (error.prefix() == ErrorPrefix.TOOLARGE) {
+            recordLostReplies(session, 1, "the router replied TOOLARGE; request less at a time, or raise -Xmx");
+        }
     }
 
     void recordLostReplies(ClientSession session, int count, String cause) {

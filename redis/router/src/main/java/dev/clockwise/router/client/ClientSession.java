@@ -2,12 +2,12 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Call;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
@@ -185,7 +185,7 @@ public final class ClientSession {
         try {
             request = deferredRequest != null ? deferredRequest : requests.next();
         } catch (ProtocolException e) {
-            closeWithError("Protocol error: " + e.getMessage());
+            closeWithError(e);
             return false;
         }
         deferredRequest = null;
@@ -274,7 +274,7 @@ public final class ClientSession {
             return reply;
         }
         reply.release();
-        return RouterError.of(loop.memory().replyTooLargeError());
+        return loop.memory().replyTooLargeError().encode();
     }
 
     /** If a request and all later ones are reads, drops their replies and queues them for execution again. */
@@ -301,9 +301,7 @@ public final class ClientSession {
         if (!serving) {
             flow.onReply(bytes);
         }
-        if (MemoryBudget.isReplyTooLargeError(reply)) {
-            meter.recordLostReplies(this, 1, "the router replied TOOLARGE; request less at a time, or raise -Xmx");
-        }
+
         replies.complete(pending, reply);
         onRepliesCompleted();
         if (closing && inFlight() == 0) {
@@ -355,13 +353,13 @@ public final class ClientSession {
         boolean sendError = !closed && sink.pendingBytes() <= usedBytes / 2;
         meter.evictions.add(closed ? 0 : 1);
         meter.recordLostReplies(this, inFlight() + (sendError ? 0 : sink.pendingReplies()), "it was disconnected");
-        Failure.Kind kind = inFlight() == 0 ? Failure.Kind.OVERLOADED : Failure.Kind.UNKNOWN;
+        ErrorPrefix prefix = inFlight() == 0 ? ErrorPrefix.OVERLOADED : ErrorPrefix.OUTCOMEUNKNOWN;
         close();
         if (sendError) {
-            RouterError error = RouterError.of(kind.code() + " this client " + reason
-                    + ": closing the connection; use shorter pipelines, or raise -Xmx");
-            meter.recordRejection(this, null, error.text());
-            sink.writeReply(error);
+            RouterError error = prefix.error(Reason.LIMIT, "this client " + reason + ": closing the connection")
+                    .withRemedy("use shorter pipelines, or raise -Xmx");
+            meter.recordRejection(this, error);
+            sink.writeReply(error.encode());
             sink.close();
         } else {
             sink.abort();
@@ -400,9 +398,15 @@ public final class ClientSession {
     }
 
     /** Sends an error after the pending replies, and then closes the session. */
-    public void closeWithError(String error) {
+    public void closeWithError(ProtocolException cause) {
+        // The request limits are much lower before a login, as in Redis.
+        boolean isLimit = cause.isLimitExceeded() && requests.isLoggedIn();
+        RouterError error =
+                ErrorPrefix.ERR.error(isLimit ? Reason.LIMIT : Reason.INVALID, "Protocol error: " + cause.getMessage());
+
         closingWithError = true;
-        reserveReply(null, false).completeWithError("ERR " + error);
+        reserveReply(null, false)
+                .completeWithError(requests.isLoggedIn() ? error : error.redactedAs("Protocol error before login"));
         closeGracefully();
     }
 

@@ -3,10 +3,12 @@ package dev.clockwise.router.client;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,10 @@ public final class JoinedReply {
     private boolean cancelled;
     private long bufferedBytes;
     /** The error that replaces the reply if a task passed to {@link #waitFor} has failed. */
-    private @Nullable String error;
+    private @Nullable ErrorReply error;
 
     /** The router's error for a part, if any. */
-    private @Nullable String partError;
+    private @Nullable RouterError partError;
 
     /**
      * Creates a reply of {@code count} parts.
@@ -53,7 +55,7 @@ public final class JoinedReply {
 
             @Override
             protected void onFailure(Failure failure) {
-                put(index, RouterError.of(failure.error()));
+                put(index, failure.error().encode());
             }
         };
     }
@@ -65,7 +67,7 @@ public final class JoinedReply {
     public void waitFor(CompletionStage<?> work) {
         pendingParts++;
         CompletionStage<?> unused = work.whenComplete((done, cause) -> {
-            error = cause == null ? error : NodeClient.CommandFailure.of(cause).error();
+            error = cause == null ? error : NodeClient.CommandFailure.of(cause).clientError();
             onPartDone();
         });
     }
@@ -78,10 +80,9 @@ public final class JoinedReply {
         }
         ClientSession session = pending.session();
         ByteBuf admitted = session.admitReply(pending, reply);
-        if (admitted instanceof RouterError rejection) {
-            partError = rejection.text();
-        }
         if (admitted != null) {
+            RouterError rejection = RouterError.in(admitted);
+            partError = rejection == null ? partError : rejection;
             // Compact the part, so that even the largest reply leaves enough memory for the merged copy.
             ByteBuf compacted =
                     ReadBuffers.compact(admitted, session.loop().memory().backlogLimit() / replies.length);
@@ -114,12 +115,12 @@ public final class JoinedReply {
         for (ByteBuf part : replies) {
             copyBytes += part.readableBytes();
         }
-        String replyError = error != null || session.memory().tryReserveReply(copyBytes)
+        ErrorReply replyError = error != null || session.memory().tryReserveReply(copyBytes)
                 ? error
                 : session.loop().memory().replyTooLargeError();
         releaseReservation();
         try {
-            pending.complete(() -> replyError == null ? merge() : RouterError.ofCall(replyError));
+            pending.complete(() -> replyError == null ? merge() : replyError.encode());
         } finally {
             release();
         }
@@ -129,7 +130,7 @@ public final class JoinedReply {
         ByteBuf merged = merger.apply(replies);
         // An array has the error among its elements. Other replies, such as that of INFO, omit the failed part.
         if (partError != null && (RedisProtocol.isError(merged) || merged.getByte(merged.readerIndex()) == '*')) {
-            pending.recordRejection(partError);
+            pending.recordRejection(Objects.requireNonNullElse(RouterError.in(merged), partError));
         }
         return merged;
     }

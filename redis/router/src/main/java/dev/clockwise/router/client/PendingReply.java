@@ -1,6 +1,7 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.RouterError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.function.Consumer;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * A position in a client's reply queue. It is reserved when a request is read, which keeps replies in request order.
  */
 public final class PendingReply {
-
-    public static final String UNEXPECTED_REPLY_ERROR =
-            "ERR unexpected reply from a node: the command may have been executed";
 
     private final ClientSession session;
 
@@ -130,8 +128,9 @@ public final class PendingReply {
         int length = bytes.readableBytes();
         ByteBuf admitted = session.admitReply(this, bytes);
         if (admitted != null) {
-            if (admitted instanceof RouterError error) {
-                recordRejection(error.text());
+            RouterError error = RouterError.in(admitted);
+            if (error != null) {
+                recordRejection(error);
             }
             session.complete(this, admitted, length);
         }
@@ -146,39 +145,31 @@ public final class PendingReply {
         try {
             bytes = supplier.get();
         } catch (RuntimeException e) {
-            completeWithError(UNEXPECTED_REPLY_ERROR);
+            completeWithError(RouterError.UNEXPECTED_REPLY);
             return;
         }
         complete(bytes);
     }
 
-    /** Completes the reply with an error of the router. */
-    public void completeWithError(String text) {
+    /** Completes the reply with an error, which does not wait for the gate. */
+    public void completeWithError(ErrorReply error) {
         removeGate();
         if (!session.isClosed()) {
-            complete(RouterError.of(text));
-        }
-    }
-
-    /** Completes the reply with an error that may be a server's; see {@link RouterError#ofCall}. */
-    public void completeWithCallError(String text) {
-        removeGate();
-        if (!session.isClosed()) {
-            complete(RouterError.ofCall(text));
+            complete(error.encode());
         }
     }
 
     /** Counts this command as rejected, at most once. */
-    void recordRejection(String error) {
+    void recordRejection(RouterError error) {
         if (!rejected) {
             rejected = true;
-            session.meter().recordRejection(session, command, error);
+            session.meter().recordRejection(session, command == null ? error : error.withCommand(command));
         }
     }
 
     /** Counts the error of a queued command, which this reply to EXEC contains, as a rejection. */
-    public void recordQueuedRejection(String queuedCommand, String error) {
-        session.meter().recordRejection(session, queuedCommand, error);
+    public void recordQueuedRejection(RouterError error) {
+        session.meter().recordRejection(session, error);
     }
 
     /** Registers a cleanup action to run if the reply is dropped. */

@@ -1,6 +1,6 @@
 package dev.clockwise.router.client;
 
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ public final class ReplyGate {
 
     private final PendingReply pending;
     private @Nullable ByteBuf heldReply;
-    private @Nullable String error;
+    private @Nullable RouterError error;
     private boolean open;
 
     ReplyGate(PendingReply pending) {
@@ -21,7 +21,7 @@ public final class ReplyGate {
     }
 
     /** Releases the reply, now or when it arrives. A non-null {@code failure} replaces the reply. */
-    public void open(@Nullable String failure) {
+    public void open(@Nullable RouterError failure) {
         open = true;
         error = failure;
         ByteBuf reply = take();
@@ -42,7 +42,7 @@ public final class ReplyGate {
             return reply;
         }
         reply.release();
-        return RouterError.of(error);
+        return error.encode();
     }
 
     /** Discards the held reply. */

@@ -12,6 +12,7 @@ import dev.clockwise.router.command.scan.ElementScans;
 import dev.clockwise.router.command.scan.KeyListing;
 import dev.clockwise.router.command.session.LocalCommands;
 import dev.clockwise.router.command.session.RedisClient;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
@@ -48,7 +49,8 @@ final class CommandDispatcher {
                 client.subscriptions()
                         .serve(hub, backend.planner().table(), command.spec(), command.request(), command.pending());
             case LOCAL -> local.serve(client, command, backend.planner().table());
-            case REFUSED -> throw new RefusedException(command.spec().refusalError());
+            case REFUSED ->
+                throw new RefusedException(RouterError.of(command.spec().refusal()));
         }
     }
 

@@ -13,6 +13,9 @@ import dev.clockwise.router.command.session.AuthCommands;
 import dev.clockwise.router.command.session.ClientRegistry;
 import dev.clockwise.router.command.session.LocalCommands;
 import dev.clockwise.router.command.session.RedisClient;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.Sampler;
@@ -22,12 +25,15 @@ import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point for the requests of one event loop's clients. Classifies and validates each request, and passes it to
@@ -118,14 +124,15 @@ public final class RedisCommands {
         PendingReply pending = session.reserveReply(
                 spec == null ? null : spec.name(), spec != null && returnsData(client, spec, routingMode, request));
         client.lastGeneration = table.generation();
-        String error = spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
-        if (spec == null || !error.isEmpty()) {
+        RouterError error =
+                spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
+        if (spec == null || error != null) {
             request.release();
             client.transaction().markAborted();
             if (spec != null) {
                 client.selection().onRejected(spec);
             }
-            pending.completeWithError(error);
+            pending.completeWithError(Objects.requireNonNull(error));
             return true;
         }
         if (isSmallRead(spec, routingMode, request)) {
@@ -176,26 +183,28 @@ public final class RedisCommands {
         };
     }
 
-    private String unknownCommandError(ClientSession session, Request request) {
+    private RouterError unknownCommandError(ClientSession session, Request request) {
         // Guards against cross-protocol scripting: a web page can make a browser send Redis commands as lines of an
         // HTTP request.
         if (request.argumentEquals(0, "post") || request.argumentEquals(0, "host:")) {
             session.closeGracefully();
-            return "ERR this is a Redis port, not an HTTP port: closing the connection";
+            return ErrorPrefix.ERR.error("this is a Redis port, not an HTTP port: closing the connection");
         }
-        return discovery.table().unknownCommandError(request);
+        return RouterError.asInRedis(discovery.table().unknownCommandError(request))
+                .redactedAs("unknown command …");
     }
 
-    /** Returns the error if this client may not run the command now, or an empty string. */
-    private String validate(RedisClient client, Backend backend, CommandSpec spec, Request request) {
+    /** Returns the error if this client may not run the command now, or null. */
+    private @Nullable RouterError validate(RedisClient client, Backend backend, CommandSpec spec, Request request) {
         if (!spec.acceptsArgumentCount(request.argumentCount())) {
-            return spec.arityError();
+            return RouterError.asInRedis(spec.arityError());
         }
         if (!client.session().requests().isLoggedIn() && !AuthCommands.isAllowedBeforeAuth(spec)) {
             return AuthCommands.NOAUTH_ERROR;
         }
         if (clientPolicy.compatibility().denies(spec)) {
-            return "NOPERM command '" + spec.name() + "' is in this listener's deny list: it was not executed";
+            return ErrorPrefix.NOPERM.error(
+                    "command '" + spec.name() + "' is in this listener's deny list: it was not executed");
         }
         if (client.selection().isUnsafeFlush(spec)) {
             return client.selection().unsafeFlushError();
@@ -204,18 +213,21 @@ public final class RedisCommands {
         if (spec.name().startsWith("ft.")
                 && !spec.name().startsWith("ft.sug")
                 && loop.table().active().size() > 1) {
-            return "ERR command '" + spec.name()
-                    + "' is refused: a search index covers only one node's keys; use a topology with one node";
+            return RouterError.of(
+                    Refusal.of(spec, "a search index covers only one node's keys", "use a topology with one node"));
         }
         if (spec.routingMode() == RoutingMode.EVERY
                 && spec.name().startsWith("slowlog|")
                 && !clientPolicy.slowlogUsers().contains(client.user())) {
-            return "NOPERM user " + client.user()
-                    + " is not allowed to run SLOWLOG, which shows other clients' arguments: add the user to"
-                    + " slowlogUsers in the server document, or run clockwise up --allow-slowlog";
+            return ErrorPrefix.NOPERM
+                    .error("user " + client.user()
+                            + " is not allowed to run SLOWLOG, which shows other clients' arguments")
+                    .withRemedy(
+                            Remedy.afterColon(
+                                    "add the user to slowlogUsers in the server document, or run clockwise up --allow-slowlog"));
         }
-        String refusal = backend.refusalOf(spec);
-        return refusal.isEmpty() ? client.subscriptions().checkAllowed(spec) : refusal;
+        Refusal refusal = backend.refusalOf(spec);
+        return refusal == null ? client.subscriptions().checkAllowed(spec) : RouterError.of(refusal);
     }
 
     /** Connects a client's session to the executor of this event loop. */

@@ -1,5 +1,7 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.wire.resp.RequestReader;
 import dev.clockwise.wire.resp.Value;
@@ -32,8 +34,25 @@ public final class CallClient implements NodeClient {
 
     @Override
     public CompletableFuture<Value> send(byte[]... arguments) {
+        return send(arguments, ValueParser::parse);
+    }
+
+    /** Also keeps the value of an error with which the router has replaced the reply. */
+    @Override
+    public CompletableFuture<Value> execute(byte[][] arguments) {
+        return send(arguments, reply -> {
+            Value value = ValueParser.parse(reply);
+            if (value instanceof Value.Error error) {
+                RouterError own = RouterError.in(reply);
+                throw CommandFailure.ofErrorReply(own != null ? own : new ServerError(error.text()));
+            }
+            return value;
+        });
+    }
+
+    private CompletableFuture<Value> send(byte[][] arguments, Function<ByteBuf, Value> parser) {
         CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
-        CompletableFuture<Value> value = reply.thenApply(ValueParser::parse);
+        CompletableFuture<Value> value = reply.thenApply(parser);
         sender.accept(new InternalCall(
                 RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, arguments).frame(),
                 reply::complete,

@@ -382,8 +382,7 @@ final class CallQueue implements PendingCalls.Listener {
      */
     void retryOrFailCalls(boolean retry) {
         boolean timeout = cause.equals(DisconnectReason.TIMEOUT);
-        Failure unanswered = errors.outcomeUnknown(
-                timeout ? cause.text() : "was lost (" + cause.text() + ") before it replied", cause);
+        Failure unanswered = errors.outcomeUnknown(cause);
         if (retry) {
             long nowNanos = LoopClock.nanoTime(dialer.loop());
             calls.requeueRetryable(
@@ -399,10 +398,7 @@ final class CallQueue implements PendingCalls.Listener {
 
     @Override
     public void onQueueTimeout(Call call) {
-        call.fail(
-                call.isSent()
-                        ? errors.outcomeUnknown(DisconnectReason.TIMEOUT.text(), DisconnectReason.TIMEOUT)
-                        : errors.connectTimeout());
+        call.fail(call.isSent() ? errors.outcomeUnknown(DisconnectReason.TIMEOUT) : errors.connectTimeout());
         onExpiry.run();
     }
 

@@ -1,5 +1,7 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeMeter.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -8,36 +10,32 @@ import org.jspecify.annotations.Nullable;
  * The reason that a call has no reply.
  *
  * @param kind what is known about the call's effect
- * @param text a human-readable line with the node, its address, the cause and the remedy
+ * @param error the error for the client
  * @param cause why the connection failed; null if the call failed for another reason
  */
-public record Failure(Kind kind, String text, @Nullable DisconnectReason cause) {
+public record Failure(
+        Kind kind, RouterError error, @Nullable DisconnectReason cause) {
 
     public enum Kind {
         /** Not sent: the node is unreachable. */
-        DOWN("NODEDOWN"),
+        DOWN(ErrorPrefix.NODEDOWN),
         /** Not sent: the call timed out while waiting for a connection. */
-        UNREACHED("NODEDOWN"),
+        UNREACHED(ErrorPrefix.NODEDOWN),
         /** Not sent: the node is running a script. */
-        BUSY("BUSY"),
+        BUSY(ErrorPrefix.BUSY),
         /** Not sent: too many calls are queued. */
-        OVERLOADED("OVERLOADED"),
+        OVERLOADED(ErrorPrefix.OVERLOADED),
         /** Not executed: the call's keys started moving while it was queued. */
-        STALE("TRYAGAIN"),
+        STALE(ErrorPrefix.TRYAGAIN),
         /** Not executed: the node has lost the script. */
-        NO_SCRIPT("NOSCRIPT"),
+        NO_SCRIPT(ErrorPrefix.NOSCRIPT),
         /** The request may have reached the node, so its outcome is unknown. It is never resent. */
-        UNKNOWN("OUTCOMEUNKNOWN");
+        UNKNOWN(ErrorPrefix.OUTCOMEUNKNOWN);
 
-        private final String code;
+        private final ErrorPrefix prefix;
 
-        Kind(String code) {
-            this.code = code;
-        }
-
-        /** Returns the error prefix that the client receives. */
-        public String code() {
-            return code;
+        Kind(ErrorPrefix prefix) {
+            this.prefix = prefix;
         }
 
         Outcome outcome() {
@@ -49,17 +47,16 @@ public record Failure(Kind kind, String text, @Nullable DisconnectReason cause) 
         }
     }
 
-    public Failure(Kind kind, String text) {
-        this(kind, text, null);
+    public Failure(Kind kind, String problem) {
+        this(kind, kind.prefix.error(problem), null);
+    }
+
+    public Failure(Kind kind, String problem, String remedy) {
+        this(kind, kind.prefix.error(problem).withRemedy(remedy), null);
     }
 
     /** Returns whether the call was sent and then timed out. */
     public boolean isTimeout() {
         return kind == Kind.UNKNOWN && cause != null && cause.kind() == DisconnectReason.Kind.TIMEOUT;
-    }
-
-    /** Returns the complete error for the client. */
-    public String error() {
-        return kind.code() + " " + text;
     }
 }

@@ -1,6 +1,8 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
 
@@ -12,16 +14,20 @@ record NodeErrors(Node node, NodeAddress address) {
         return cause.kind() == DisconnectReason.Kind.BUSY
                 ? new Failure(
                         Failure.Kind.BUSY,
-                        this
-                                + " is busy running a script: nothing was sent; wait, or send SCRIPT KILL or FUNCTION KILL")
-                : new Failure(Failure.Kind.DOWN, this + " is down (" + cause.text() + "): nothing was sent", cause);
+                        this + " is busy running a script: nothing was sent",
+                        "wait, or send SCRIPT KILL or FUNCTION KILL")
+                : new Failure(
+                        Failure.Kind.DOWN,
+                        ErrorPrefix.NODEDOWN.error(this + " is down").withDetail(cause.text(), ": nothing was sent"),
+                        cause);
     }
 
     /** Returns the failure for a call that was routed with a topology version that the node no longer accepts. */
     Failure stale() {
         return new Failure(
                 Failure.Kind.STALE,
-                "the topology changed while this command waited for " + this + ": it was not executed; send it again");
+                "the topology changed while this command waited for " + this + ": it was not executed",
+                "send it again");
     }
 
     /** Returns the failure for a call that timed out while waiting for the connection. */
@@ -41,12 +47,19 @@ record NodeErrors(Node node, NodeAddress address) {
         return new Failure(
                 Failure.Kind.OVERLOADED,
                 "the router does not have enough memory to buffer " + bytes + " more bytes for " + this
-                        + ": nothing was sent; retry later, or raise -Xmx");
+                        + ": nothing was sent",
+                "retry later, or raise -Xmx");
     }
 
-    /** Returns the failure for a call that may have been sent before the given event. */
-    Failure outcomeUnknown(String event, DisconnectReason cause) {
-        return new Failure(Failure.Kind.UNKNOWN, this + " " + event + ": the command may have been executed", cause);
+    /** Returns the failure for a call that may have been sent before it timed out or lost its connection. */
+    Failure outcomeUnknown(DisconnectReason cause) {
+        String outcome = ": the command may have been executed";
+        RouterError error = cause.kind() == DisconnectReason.Kind.TIMEOUT
+                ? ErrorPrefix.OUTCOMEUNKNOWN.error(this + " " + cause.text() + outcome)
+                : ErrorPrefix.OUTCOMEUNKNOWN
+                        .error(this + " was lost")
+                        .withDetail(cause.text(), " before it replied" + outcome);
+        return new Failure(Failure.Kind.UNKNOWN, error, cause);
     }
 
     @Override

@@ -269,7 +269,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                     protocol.encode(
                             out -> out.push(2).bulkString(RedisProtocol.DROPPED).bulkString(head)));
         } else {
-            listener.onReply(this, RouterError.of(memory.replyTooLargeError()));
+            listener.onReply(this, memory.replyTooLargeError().encode());
         }
     }
 

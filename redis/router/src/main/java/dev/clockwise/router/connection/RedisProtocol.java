@@ -24,9 +24,6 @@ public enum RedisProtocol {
      */
     public static final String DROPPED = "dropped";
 
-    /** The reply to EXEC after a queued command was rejected. The router appends the cause. */
-    public static final String DISCARDED_ERROR = "EXECABORT Transaction discarded because of previous errors.";
-
     private static final String READ_ONLY = "-READONLY You can't write against a read only replica";
 
     /** Returns the RESP version. */
@@ -49,11 +46,6 @@ public enum RedisProtocol {
     public static boolean isError(ByteBuf reply) {
         byte type = reply.getByte(reply.readerIndex());
         return type == '-' || type == '!';
-    }
-
-    /** Returns the error for a transaction that was not executed. */
-    public static String discardedError(String cause) {
-        return DISCARDED_ERROR + " " + cause;
     }
 
     public static boolean isExecAbort(ByteBuf reply) {

@@ -1,5 +1,10 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.wire.reply.RespConversions;
@@ -22,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * its first transaction, and any channel is closed if one of these rejections occurs later.
  */
 final class TransactionGuard {
-    /** The errors of EXEC that end the transaction. TOOLARGE is the router's replacement for a result. */
+    /** The errors of EXEC that end the transaction.  */
     private static final Pattern ENDS_TRANSACTION =
-            Pattern.compile("(EXECABORT|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|CROSSSLOT|TOOLARGE) .*");
+            Pattern.compile("(EXECABORT|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|CROSSSLOT) .*");
 
     /** An empty transaction. DISCARD ends it if EXEC does not. */
     private static final List<byte[][]> PROBE =
@@ -63,7 +68,8 @@ final class TransactionGuard {
             return;
         }
         probing = true;
-        PipelineCall probe = new PipelineCall(PROBE, failure -> new IllegalStateException(failure.error()));
+        PipelineCall probe = new PipelineCall(
+                PROBE, failure -> new IllegalStateException(failure.error().text()));
         CompletableFuture<?> unused = probe.replies().whenComplete((replies, failure) -> {
             if (failure == null) {
                 onProbeReplies(calls, errorOf(replies.get(0)), errorOf(replies.get(1)), errorOf(replies.get(2)));
@@ -85,12 +91,16 @@ final class TransactionGuard {
         if (allowed) {
             return;
         }
-        String cause = multiError != null ? rejected("MULTI", multiError) : rejected("EXEC", execError);
-        String error = "ERR " + errors + " " + cause + ": nothing was sent; allow MULTI and EXEC on that node";
+        String command = multiError != null ? "MULTI" : "EXEC";
+        String cause = String.valueOf(multiError != null ? multiError : execError);
+        RouterError error = ErrorPrefix.ERR
+                .error(Reason.UNSUPPORTED, errors + " rejected " + command)
+                .withDetail(cause, ": nothing was sent")
+                .withRemedy("allow MULTI and EXEC on that node");
         calls.takeWaiting(Call::belongsToTransaction)
-                .forEach(call -> call.complete(abortReply(error), channel.lastReadNanos()));
+                .forEach(call -> call.complete(error.discardingTransaction().encode(), channel.lastReadNanos()));
         if (multiError == null && discardError != null) {
-            channel.fail(DisconnectReason.of("the server " + cause));
+            channel.fail(DisconnectReason.of("the server " + rejected(command, cause)));
         }
     }
 
@@ -110,7 +120,7 @@ final class TransactionGuard {
         } else if (index < transaction.repliesBeforeResult()) {
             transaction.recordQueueReply(index, reply);
             queueError = queueError == null ? error : queueError;
-        } else if (endsTransaction(error)) {
+        } else if (endsTransaction(error) || RouterError.isTooLarge(reply)) {
             return toResult(reply, error);
         } else {
             channel.fail(DisconnectReason.of("the server " + rejected("EXEC", error)));
@@ -123,15 +133,11 @@ final class TransactionGuard {
         String cause = queueError;
         queueError = null;
         replyCount = 0;
-        if (cause == null || !RedisProtocol.DISCARDED_ERROR.equals(execError)) {
+        if (cause == null || !ErrorReply.DISCARDED.equals(execError)) {
             return execReply;
         }
         execReply.release();
-        return abortReply(cause);
-    }
-
-    private static ByteBuf abortReply(String cause) {
-        return RouterError.ofCall(RedisProtocol.discardedError(cause));
+        return new ServerError(cause).discardingTransaction().encode();
     }
 
     private static boolean endsTransaction(@Nullable String execError) {

@@ -10,11 +10,13 @@ import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the near cache in front of any backend. Not thread-safe. */
 record NearCacheBackend(Backend delegate, NearCacheReader reader) implements Backend {
@@ -45,7 +47,7 @@ record NearCacheBackend(Backend delegate, NearCacheReader reader) implements Bac
     }
 
     @Override
-    public String refusalOf(CommandSpec spec) {
+    public @Nullable Refusal refusalOf(CommandSpec spec) {
         return delegate.refusalOf(spec);
     }
 

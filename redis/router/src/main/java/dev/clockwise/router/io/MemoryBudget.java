@@ -1,8 +1,8 @@
 package dev.clockwise.router.io;
 
-import io.netty.buffer.ByteBuf;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import io.netty.util.concurrent.EventExecutor;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * the total exceeds the limit, accounts above their fair share are evicted. Thread-safe.
  */
 public final class MemoryBudget {
-    /** The start of {@link #replyTooLargeError}, which identifies a dropped reply. */
-    private static final String REPLY_TOO_LARGE_PREFIX = "TOOLARGE the router";
 
     /**
      * The process-wide budget. The heap size is rounded up, because the serial collector reports -Xmx minus a survivor
@@ -111,19 +109,13 @@ public final class MemoryBudget {
     }
 
     /** Returns the error that replaces a dropped reply. */
-    public String replyTooLargeError() {
-        return REPLY_TOO_LARGE_PREFIX + " does not have enough memory for this reply (the limits are " + maxReplyBytes()
-                + " bytes per reply, " + accountLimit + " per client, and "
-                + totalLimit
-                + " in total): the command was executed; request less at a time (GETRANGE reads part of a string),"
-                + " or raise -Xmx";
-    }
-
-    /** Returns whether a reply is the {@link #replyTooLargeError}. */
-    public static boolean isReplyTooLargeError(ByteBuf reply) {
-        return reply.isReadable()
-                && reply.getByte(reply.readerIndex()) == '-'
-                && reply.toString(StandardCharsets.UTF_8).startsWith(REPLY_TOO_LARGE_PREFIX, 1);
+    public RouterError replyTooLargeError() {
+        return ErrorPrefix.TOOLARGE
+                .error("the router does not have enough memory for this reply (the limits are " + maxReplyBytes()
+                        + " bytes per reply, " + accountLimit + " per client, and "
+                        + totalLimit
+                        + " in total): the command was executed")
+                .withRemedy("request less at a time (GETRANGE reads part of a string), or raise -Xmx");
     }
 
     /** Opens an account. {@code evict} frees the account's memory, and is null for an unevictable account. */

@@ -187,7 +187,10 @@ final class ImpactCalculator {
             return null;
         }
         HealthProblem atNode = problemAt(refused.node(), true);
-        return atNode != null ? atNode : new HealthProblem(refused.cause(), refused.node(), refused.error());
+        return atNode != null
+                ? atNode
+                : new HealthProblem(
+                        refused.cause(), refused.node(), refused.error().text());
     }
 
     private @Nullable HealthProblem problemAt(Node node, boolean isRead) {

@@ -1,5 +1,8 @@
 package dev.clockwise.router.node;
 
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.io.ServerText;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
@@ -25,7 +28,7 @@ public interface NodeClient {
 
     /** Returns the exception for an error reply. */
     default RuntimeException toException(String command, String errorReply) {
-        return CommandFailure.ofErrorReply(errorReply);
+        return CommandFailure.ofErrorReply(new ServerError(errorReply));
     }
 
     /**
@@ -65,21 +68,23 @@ public interface NodeClient {
     final class CommandFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
+        private final transient ErrorReply error;
         private final boolean errorReply;
         private final transient @Nullable DisconnectReason disconnectReason;
 
-        private CommandFailure(String error, boolean errorReply, @Nullable DisconnectReason disconnectReason) {
-            super(error, null, false, false);
+        private CommandFailure(ErrorReply error, boolean errorReply, @Nullable DisconnectReason disconnectReason) {
+            super(error.text(), null, false, false);
+            this.error = error;
             this.errorReply = errorReply;
             this.disconnectReason = disconnectReason;
         }
 
-        private static CommandFailure ofErrorReply(String error) {
+        public static CommandFailure ofErrorReply(ErrorReply error) {
             return new CommandFailure(error, true, null);
         }
 
         /** Returns the failure of a command without a reply. The reason is null unless its connection failed. */
-        public static CommandFailure unanswered(String error, @Nullable DisconnectReason reason) {
+        public static CommandFailure unanswered(RouterError error, @Nullable DisconnectReason reason) {
             return new CommandFailure(error, false, reason);
         }
 
@@ -88,12 +93,17 @@ public interface NodeClient {
             Throwable cause = throwable instanceof CompletionException ? throwable.getCause() : throwable;
             return cause instanceof CommandFailure failed
                     ? failed
-                    : ofErrorReply("ERR " + ServerText.sanitize(String.valueOf(cause)));
+                    : ofErrorReply(new ServerError("ERR " + ServerText.sanitize(String.valueOf(cause))));
         }
 
         /** Returns the error, starting with its prefix. */
         public String error() {
             return String.valueOf(getMessage());
+        }
+
+        /** Returns the error in the form that can be passed on to a client. */
+        public ErrorReply clientError() {
+            return error;
         }
 
         /** Returns whether the error is a reply from the node, as opposed to a connection failure. */

@@ -1,6 +1,7 @@
 package dev.clockwise.router.rejection;
 
-import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +18,6 @@ public final class RejectionMeter {
 
     private static final Logger LOG = LoggerFactory.getLogger(RejectionMeter.class);
     private static final long SAMPLE_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final String DISCARDED_PREFIX = RedisProtocol.DISCARDED_ERROR + " ";
 
     /** The rejections of one command for one reason, since the router started. */
     public record Series(
@@ -27,17 +27,24 @@ public final class RejectionMeter {
 
     private final Map<Key, Series> series = new ConcurrentHashMap<>();
 
-    /** Counts an error. The command must be a name from the command table, which bounds the number of series. */
-    public void record(String command, String error, String client, long nowNanos) {
-        String cause = error.startsWith(DISCARDED_PREFIX) ? error.substring(DISCARDED_PREFIX.length()) : error;
-        Reason reason = Reason.of(command, cause);
+    /** Counts an error. Its command must be a name from the command table, which bounds the number of series. */
+    public void record(RouterError error, String client, long nowNanos) {
+        Reason reason = error.reason();
+        String command = error.command();
         series.compute(new Key(reason, command), (key, old) -> {
             long count = old == null ? 1 : old.count + 1;
             if (old != null && nowNanos - old.sampledNanos < SAMPLE_INTERVAL_NANOS) {
                 return new Series(reason, command, count, nowNanos, old.example, old.sampledNanos);
             }
-            Example example = Example.of(reason, cause, client);
-            log(reason, command, client, reason.label(), count, example.withoutKeys(), example.remedy());
+            Example example = Example.of(error, client);
+            log(
+                    reason,
+                    command,
+                    client,
+                    reason.label(),
+                    count,
+                    example.withoutKeys(),
+                    example.remedy().text());
             return new Series(reason, command, count, nowNanos, example, nowNanos);
         });
     }

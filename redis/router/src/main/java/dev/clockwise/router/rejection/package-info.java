@@ -1,4 +1,4 @@
-/** Classifies, counts and logs the errors that the router itself returns to clients. */
+/** Counts and logs the errors that the router itself returns to clients. */
 @NullMarked
 package dev.clockwise.router.rejection;
 

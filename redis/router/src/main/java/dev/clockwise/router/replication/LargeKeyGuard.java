@@ -1,5 +1,6 @@
 package dev.clockwise.router.replication;
 
+import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.topology.text.Formatting;
@@ -84,8 +85,10 @@ public final class LargeKeyGuard {
 
     private RefusedException tooLarge(String subject, byte[] key, int bytes) {
         meter.tooLarge.increment();
-        return new RefusedException("KEYTOOLARGE " + subject + " " + Formatting.key(key, 0, key.length) + " has "
-                + bytes + " bytes, but the limit for a replicated key is " + maxKeyBytes
-                + ": nothing was sent; shrink or split it, or raise replication.largestKey");
+        String size = " has " + bytes + " bytes, but the limit for a replicated key is " + maxKeyBytes;
+        return new RefusedException(ErrorPrefix.KEYTOOLARGE
+                .error(subject + " ")
+                .withKeys(Formatting.key(key, 0, key.length), size + ": nothing was sent")
+                .withRemedy("shrink or split it, or raise replication.largestKey"));
     }
 }

@@ -3,6 +3,7 @@ package dev.clockwise.router.replication;
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -122,8 +123,10 @@ public final class Replicator implements TableWatcher {
     /** Rejects a command if the replication backlog is full. */
     public void checkBacklog() {
         if (backlogBytes > maxBacklogBytes) {
-            throw new RefusedException("OVERLOADED the replication backlog is " + backlogBytes
-                    + " bytes, and the limit is " + maxBacklogBytes + ": nothing was sent; try again later");
+            String problem =
+                    "the replication backlog is " + backlogBytes + " bytes, and the limit is " + maxBacklogBytes;
+            throw new RefusedException(
+                    ErrorPrefix.OVERLOADED.error(problem + ": nothing was sent").withRemedy("try again later"));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.clockwise.router.replication;
 import static dev.clockwise.wire.reply.RespConversions.bytesOf;
 
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.NodeClient;
@@ -188,7 +189,7 @@ final class Transfer {
     /** Describes a failed read. A TOOLARGE reply is always caused by the batch's first key. */
     private RuntimeException describeReadFailure(Throwable error, byte[] firstKey) {
         ReplicationException failed = ReplicationException.of(error);
-        return failed.text().startsWith("TOOLARGE ")
+        return failed.text().startsWith(ErrorPrefix.TOOLARGE + " ")
                 ? new ReplicationException(
                         failed.kind(),
                         "key " + Formatting.key(firstKey, 0, firstKey.length) + " on " + source

@@ -3,8 +3,10 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.resp.Request;
@@ -31,24 +33,28 @@ public final class CrossNodeErrors {
     static RefusedException inCommand(
             RoutingTable table, CommandSpec spec, Request request, KeyPositions keys, List<Node> nodes) {
         String locations = listKeys(request, keys, i -> " at " + nodes.get(i).id());
-        String explanation = nodes.stream().distinct().count() == 1
-                ? "are on one node only by chance (" + locations + "), and a topology change may separate them"
-                : "are on different nodes (" + locations + ")";
-        return new RefusedException("CROSSNODE keys of '" + spec.name() + "' " + explanation + ": "
-                + remedy(
-                        table,
-                        IntStream.range(0, keys.size())
-                                .mapToObj(i -> ByteBufUtil.getBytes(request.argument(keys.argumentIndex(i)))))
-                + ", or send a separate command for each key" + DOC_HINT);
+        String subject = "keys of '" + spec.name() + "' ";
+        RouterError error = nodes.stream().distinct().count() == 1
+                ? ErrorPrefix.CROSSNODE
+                        .error(subject + "are on one node only by chance (")
+                        .withKeys(locations, "), and a topology change may separate them")
+                : ErrorPrefix.CROSSNODE
+                        .error(subject + "are on different nodes (")
+                        .withKeys(locations, ")");
+        Stream<byte[]> names = IntStream.range(0, keys.size())
+                .mapToObj(i -> ByteBufUtil.getBytes(request.argument(keys.argumentIndex(i))));
+        return new RefusedException(
+                error.withRemedy(remedy(table, names, ", or send a separate command for each key")));
     }
 
     /** Returns the error for a command whose keys are not on its transaction's node. */
     static RefusedException inTransaction(
             RoutingTable table, CommandSpec spec, Node pinned, Node other, Stream<byte[]> keys) {
-        return new RefusedException("CROSSNODE this transaction runs on " + pinned.id() + ", but a key of '"
-                + spec.name() + "' is on " + other.id() + ": " + remedy(table, keys)
-                + ", set \"transactions: split\" for batches without WATCH, or use a pipeline without MULTI (redis-py: transaction=False)"
-                + DOC_HINT);
+        String problem =
+                "this transaction runs on " + pinned.id() + ", but a key of '" + spec.name() + "' is on " + other.id();
+        String alternatives = ", set \"transactions: split\" for batches without WATCH, or use a pipeline without MULTI"
+                + " (redis-py: transaction=False)";
+        return new RefusedException(ErrorPrefix.CROSSNODE.error(problem).withRemedy(remedy(table, keys, alternatives)));
     }
 
     /** Lists the first keys of a request, each followed by its location. */
@@ -62,17 +68,22 @@ public final class CrossNodeErrors {
     }
 
     /** Returns advice on how to co-locate keys under the current placement. */
-    private static String remedy(RoutingTable table, Stream<byte[]> keys) {
-        Sharding sharding = table.topology().sharding().orElse(null);
-        if (sharding != null) {
-            String options = keys.map(key -> new String(key, StandardCharsets.ISO_8859_1))
-                    .flatMap(key -> sharding.prefixes().stream().filter(key::startsWith))
-                    .distinct()
-                    .map(prefix -> " --unshard " + Formatting.shellQuote(prefix))
-                    .collect(Collectors.joining());
-            return options.isEmpty()
-                    ? "remove their prefix from tagPrefixes with clockwise move --placement"
-                    : "keep them together with clockwise move" + options;
+    private static Remedy remedy(RoutingTable table, Stream<byte[]> keys, String alternatives) {
+        List<String> shardPrefixes =
+                table.topology().sharding().map(Sharding::prefixes).orElse(List.of());
+        List<String> prefixes = shardPrefixes.isEmpty()
+                ? List.of()
+                : keys.map(key -> new String(key, StandardCharsets.ISO_8859_1))
+                        .flatMap(key -> shardPrefixes.stream().filter(key::startsWith))
+                        .distinct()
+                        .toList();
+        return Remedy.afterColon((prefixes.isEmpty() ? tagAdvice(table) : "") + alternatives + DOC_HINT)
+                .withPrefixesToUnshard(prefixes);
+    }
+
+    private static String tagAdvice(RoutingTable table) {
+        if (table.topology().sharding().isPresent()) {
+            return "remove their prefix from tagPrefixes with clockwise move --placement";
         }
         HashTag tag =
                 table.placement().hasPositions() ? table.placement().keyHash().tag() : null;

@@ -1,5 +1,8 @@
 package dev.clockwise.router.route;
 
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
@@ -10,7 +13,7 @@ import java.util.regex.Pattern;
 public final class Databases {
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]*");
     private static final int MAX_INTEGER_LENGTH = 18;
-    private static final String RANGE_ERROR = "ERR DB index is out of range";
+    private static final String RANGE_ERROR = "DB index is out of range";
 
     private Databases() {}
 
@@ -20,16 +23,19 @@ public final class Databases {
                 ? ""
                 : request.argument(argument).toString(StandardCharsets.US_ASCII);
         if (!INTEGER.matcher(text).matches()) {
-            throw new RefusedException("ERR value is not an integer or out of range");
+            throw new RefusedException(RouterError.NOT_AN_INTEGER);
         }
         long database = Long.parseLong(text);
         int count = table.topology().databases();
         if (database < 0 || database >= count) {
             throw new RefusedException(
                     count > 1
-                            ? RANGE_ERROR
-                            : RANGE_ERROR + ": the topology has only database 0; raise its 'databases' setting"
-                                    + " (not with replication, reroute or a cluster), or use /0 and a key prefix");
+                            ? ErrorPrefix.ERR.error(Reason.DATABASE, RANGE_ERROR)
+                            : ErrorPrefix.ERR
+                                    .error(Reason.DATABASE, RANGE_ERROR + ": the topology has only database 0")
+                                    .withRemedy(
+                                            "raise its 'databases' setting"
+                                                    + " (not with replication, reroute or a cluster), or use /0 and a key prefix"));
         }
         return (int) database;
     }
@@ -50,9 +56,13 @@ public final class Databases {
     /** Checks that a database which was valid earlier is still in the topology. */
     public static void requireServed(RoutingTable table, int database) {
         if (!table.hasDatabase(database)) {
-            throw new RefusedException(RANGE_ERROR + ": database " + database
-                    + " is no longer served, because the topology's 'databases' setting was lowered to "
-                    + table.topology().databases() + "; select another database");
+            throw new RefusedException(ErrorPrefix.ERR
+                    .error(
+                            Reason.DATABASE,
+                            RANGE_ERROR + ": database " + database
+                                    + " is no longer served, because the topology's 'databases' setting was lowered to "
+                                    + table.topology().databases())
+                    .withRemedy("select another database"));
         }
     }
 }

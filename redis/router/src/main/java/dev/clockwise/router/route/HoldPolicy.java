@@ -1,6 +1,8 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.HealthCause;
 
@@ -10,9 +12,10 @@ import dev.clockwise.router.health.HealthCause;
  * being copied, only its writes wait. Thread-safe.
  */
 public final class HoldPolicy implements KeyPolicy {
-    static final String OVERDUE_ERROR =
-            "TRYAGAIN a move has paused these keys past its deadline, and this router cannot abort it: the"
-                    + " command was not executed; try again, or run clockwise move --cancel";
+    static final RouterError OVERDUE_ERROR = ErrorPrefix.TRYAGAIN
+            .error("a move has paused these keys past its deadline, and this router cannot abort it: the"
+                    + " command was not executed")
+            .withRemedy("try again, or run clockwise move --cancel");
 
     private static final Route HELD = new Route.Held(null);
 

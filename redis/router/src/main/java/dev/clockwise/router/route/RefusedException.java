@@ -1,16 +1,20 @@
 package dev.clockwise.router.route;
 
+import dev.clockwise.router.error.RouterError;
+
 /** Thrown when a request is rejected before anything has been sent. */
 public final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates the exception with the error for the client. */
-    public RefusedException(String error) {
-        super(error, null, false, false);
+    private final transient RouterError error;
+
+    public RefusedException(RouterError error) {
+        super(error.summary(false), null, false, false);
+        this.error = error;
     }
 
-    /** Returns the error, starting with its prefix. */
-    public String error() {
-        return String.valueOf(getMessage());
+    /** Returns the error for the client. */
+    public RouterError error() {
+        return error;
     }
 }

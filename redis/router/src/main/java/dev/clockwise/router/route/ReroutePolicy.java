@@ -2,6 +2,8 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
@@ -100,7 +102,8 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
             return refused(
                     owner,
                     "is down, and its fallback nodes may still have stale keys from the previous outage:"
-                            + " nothing was sent; try again in " + fallbackTtl.toSeconds() + " s");
+                            + " nothing was sent",
+                    "try again in " + fallbackTtl.toSeconds() + " s");
         }
         for (Node next :
                 table.placement().owners(key, 0, key.length, table.active().size())) {
@@ -126,11 +129,18 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     }
 
     private static Route returning(Node node) {
-        return refused(node, "is recovering: nothing was sent; try again in a moment");
+        return refused(node, "is recovering: nothing was sent", "try again in a moment");
     }
 
     private static Route refused(Node node, String reason) {
-        return new Route.Refused(HealthCause.NODE_DOWN, node, "NODEDOWN node " + node.quotedId() + " " + reason);
+        return refused(node, reason, "");
+    }
+
+    private static Route refused(Node node, String reason, String remedy) {
+        RouterError error = ErrorPrefix.NODEDOWN
+                .error("node " + node.quotedId() + " " + reason)
+                .withRemedy(remedy);
+        return new Route.Refused(HealthCause.NODE_DOWN, node, error);
     }
 
     /** Records a key written to a fallback node, and caps its TTL there. */

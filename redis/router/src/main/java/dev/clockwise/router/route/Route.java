@@ -2,6 +2,7 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.health.HealthCause;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public sealed interface Route {
      * @param node the responsible node, or {@link Node#NONE} if there is no single one
      * @param error the error for the client
      */
-    record Refused(HealthCause cause, Node node, String error) implements Route {}
+    record Refused(HealthCause cause, Node node, RouterError error) implements Route {}
 
     /**
      * The command must wait for the next routing table.

@@ -3,6 +3,10 @@ package dev.clockwise.router.route;
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
@@ -12,6 +16,7 @@ import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.KeyPositions;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
@@ -36,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  */
 public class RoutePlanner {
     /** The error for a key that has no owner. */
-    public static final String NO_OWNER_ERROR =
-            "NODEDOWN no node has a weight above 0, so no key has an owner: set a positive weight for at"
-                    + " least one node";
+    public static final RouterError NO_OWNER_ERROR = ErrorPrefix.NODEDOWN
+            .error("no node has a weight above 0, so no key has an owner")
+            .withRemedy(Remedy.afterColon("set a positive weight for at least one node"));
 
     private final FleetLoop loop;
     private final RoutingTable table;
@@ -331,7 +336,8 @@ public class RoutePlanner {
                 : spec.findKeys(request, keys);
         String error = keys.error();
         if (error != null) {
-            throw new RefusedException(error);
+            Refusal refusal = keys.refusal();
+            throw new RefusedException(refusal == null ? RouterError.asInRedis(error) : RouterError.of(refusal));
         }
         Databases.parseTarget(table, spec, request); // rejects a MOVE or COPY to a database beyond the count
     }
@@ -386,9 +392,12 @@ public class RoutePlanner {
         request.frame().getBytes(request.start(argument), key, 0, length);
         if (ReservedKeys.contains(key, length)) {
             String name = new String(key, 0, length, StandardCharsets.US_ASCII);
-            throw new RefusedException("ERR key '" + name + "' is reserved for "
-                    + (name.equals(Fence.KEY) ? "fencing outdated routers" : "the replication state")
-                    + "; choose another key");
+            throw new RefusedException(ErrorPrefix.ERR
+                    .error(
+                            Reason.UNSUPPORTED,
+                            "key '" + name + "' is reserved for "
+                                    + (name.equals(Fence.KEY) ? "fencing outdated routers" : "the replication state"))
+                    .withRemedy("choose another key"));
         }
         return key;
     }

@@ -135,10 +135,14 @@ final class SentinelLink implements PushListener {
     /** Returns whether the Sentinel was reachable but rejected the query. */
     static boolean isRejection(Throwable throwable) {
         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
-        return failed.isErrorReply() || isAuthError(failed.error());
+        return failed.isErrorReply() || isAuthError(failed);
     }
 
-    private static boolean isAuthError(String error) {
+    private static boolean isAuthError(NodeClient.CommandFailure failed) {
+        // After a rejected login, the reason for the disconnect is the Sentinel's reply.
+        String error = failed.isErrorReply()
+                ? failed.error()
+                : failed.disconnectReason().map(DisconnectReason::text).orElse("");
         return error.contains("NOAUTH") || error.contains("WRONGPASS");
     }
 
@@ -146,7 +150,7 @@ final class SentinelLink implements PushListener {
     String describeFailure(Throwable throwable) {
         NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(throwable);
         String error = failed.error();
-        if (isAuthError(error)) {
+        if (isAuthError(failed)) {
             return "authentication with " + address
                     + " failed: add ?sentinel-password=PASSWORD to the address, or correct the password";
         }

@@ -215,7 +215,7 @@ final class FleetEndpoint implements AdminEndpoint {
                             .number("secondsAgo", TimeUnit.NANOSECONDS.toSeconds(ageNanos))
                             .text("client", example.client())
                             .text("example", showKeys ? example.withKeys() : example.withoutKeys())
-                            .text("remedy", example.remedy());
+                            .text("remedy", example.remedy().text());
                 });
     }
 

@@ -1,6 +1,7 @@
 package dev.clockwise.server.front;
 
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.wire.ProtocolException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -110,9 +111,9 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
             disconnect(RejectionReason.IDLE);
         } else if (isRequestTimedOut(nowNanos)) {
             rejections.add(RejectionReason.REQUEST, channel.remoteAddress());
-            session.closeWithError("Protocol error: a request must arrive completely within "
+            session.closeWithError(new ProtocolException("a request must arrive completely within "
                     + limits.requestTimeout().toMillis()
-                    + " ms of its first byte, plus one second per 64 KiB: send it without pauses");
+                    + " ms of its first byte, plus one second per 64 KiB: send it without pauses"));
         }
     }
 

@@ -128,6 +128,22 @@ class RejectionsTest {
 
     @Test
     @Tag("long")
+    void scriptThatImitatesTheRouterIsNeitherARejectionNorALostReply() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, "");
+        router.serve(ReplicationBootstrap.initialize(
+                router.revision().then(router.topology().withReplicas(2))));
+        TestClient client = router.openClient();
+        await().until(() -> client.call("MSET k v").equals("+OK\r\n"));
+        String error = "TOOLARGE the router does not have enough memory";
+
+        assertThat(client.ask("EVAL", "return {err='" + error + "'}", "1", "k")).isEqualTo("-" + error + "\r\n");
+
+        assertThat(counts(router)).noneMatch(count -> count.startsWith("eval"));
+        assertThat(router.listener().clients().meter().lostReplyCount()).isZero();
+    }
+
+    @Test
+    @Tag("long")
     void outageCountsEachFailedCommandOnceWithoutAWarning() throws Exception {
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, ", transactions: split, mget: partial");
         List<String> keys = router.keysWithDifferentOwners();

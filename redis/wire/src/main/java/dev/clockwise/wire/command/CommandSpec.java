@@ -27,8 +27,6 @@ public final class CommandSpec {
             zadd zincrby zrem zremrangebylex zremrangebyrank zremrangebyscore zcard zcount zscore zrank zrevrank
             """.strip().split("\\s", -1));
 
-    private static final String CONFLICT_MARKER = "' disagree about";
-
     private final CommandMetadata metadata;
     private final RoutingPolicy policy;
     private final List<KeySpec> keySpecs;
@@ -178,12 +176,12 @@ public final class CommandSpec {
 
     /** Returns a usage note or, for an unsupported command, the reason. May be empty. */
     public String note() {
-        return policy.note();
+        return routingMode() == RoutingMode.REFUSED ? refusal().reasonAndRemedy() : policy.note();
     }
 
-    /** Returns the error reply for an unsupported command. */
-    public String refusalError() {
-        return "ERR command '" + name() + "' is refused: " + note();
+    /** Returns why an unsupported command is refused. */
+    public Refusal refusal() {
+        return Refusal.of(this, policy.note(), policy.remedy());
     }
 
     /** Returns whether the argument count, including the command name, is valid. */
@@ -224,7 +222,7 @@ public final class CommandSpec {
             return 1;
         }
         if (routingMode() == RoutingMode.REFUSED) {
-            positions.reject(refusalError());
+            positions.refuse(refusal());
         } else {
             keyFinder.find(this, request, positions);
         }
@@ -256,15 +254,12 @@ public final class CommandSpec {
      * @param secondNode the node that reported {@code other}
      */
     CommandSpec reconcile(CommandMetadata other, RoutingPolicy otherPolicy, String firstNode, String secondNode) {
-        if (isInConflict()) {
+        if (policy.conflicting()) {
             return this;
         }
         CommandSpec otherSpec = new CommandSpec(other, otherPolicy);
         if (!keyLocations().equals(otherSpec.keyLocations()) || routingMode() != otherSpec.routingMode()) {
-            return new CommandSpec(
-                    metadata,
-                    RoutingPolicy.refused(
-                            "nodes '" + firstNode + "' and '" + secondNode + CONFLICT_MARKER + " where its keys are"));
+            return new CommandSpec(metadata, RoutingPolicy.conflict(firstNode, secondNode));
         }
         boolean bothRead = kind == CommandKind.READ && otherSpec.kind == CommandKind.READ;
         CommandSpec stricter = kind == CommandKind.READ && !bothRead ? otherSpec : this;
@@ -285,10 +280,6 @@ public final class CommandSpec {
         return acceptsMoreArguments && keyLocations().equals(new CommandSpec(newer, policy).keyLocations())
                 ? new CommandSpec(metadata.withArity(newer.arity()), policy)
                 : this;
-    }
-
-    private boolean isInConflict() {
-        return routingMode() == RoutingMode.REFUSED && note().contains(CONFLICT_MARKER);
     }
 
     /** Returns the key specs without their access flags. */

@@ -35,9 +35,10 @@ enum KeyFinder {
                     if (wildcard >= 0
                             && !positions.acceptsPattern(
                                     ByteBufUtil.getBytes(request.argument(1)), pattern.substring(0, wildcard))) {
-                        positions.reject("ERR " + command.name()
-                                + " with a BY or GET pattern is refused: the keys that the pattern refers to may"
-                                + " be on other nodes");
+                        positions.refuse(new Refusal(
+                                command.name() + " with a BY or GET pattern",
+                                "the keys that the pattern refers to may be on other nodes",
+                                ""));
                         return;
                     }
                 } else if (i < last && command.name().equals("sort") && request.argumentEquals(i, "store")) {
@@ -153,8 +154,8 @@ enum KeyFinder {
         void find(CommandSpec command, Request request, KeyPositions positions) {
             for (int i = 3; i < request.argumentCount(); i++) {
                 if (request.argumentEquals(i, "block")) {
-                    positions.reject(
-                            "ERR ts.read with BLOCK is refused: it would block a shared connection; poll without BLOCK");
+                    positions.refuse(new Refusal(
+                            "ts.read with BLOCK", "it would block a shared connection", "poll without BLOCK"));
                     return;
                 }
             }

@@ -16,6 +16,7 @@ public final class KeyPositions {
     private int[] argumentIndexes = new int[INITIAL_CAPACITY];
     private int size;
     private @Nullable String error;
+    private @Nullable Refusal refusal;
 
     private final BiPredicate<byte[], String> acceptsPattern;
 
@@ -48,12 +49,18 @@ public final class KeyPositions {
         return error;
     }
 
+    /** Returns the cause of the {@link #error} if Redis would accept the request, otherwise null. */
+    public @Nullable Refusal refusal() {
+        return refusal;
+    }
+
     void clear() {
         if (argumentIndexes.length > MAX_RETAINED_CAPACITY) {
             argumentIndexes = new int[INITIAL_CAPACITY];
         }
         size = 0;
         error = null;
+        refusal = null;
     }
 
     void add(int argument) {
@@ -61,6 +68,11 @@ public final class KeyPositions {
             argumentIndexes = Arrays.copyOf(argumentIndexes, 2 * size);
         }
         argumentIndexes[size++] = argument;
+    }
+
+    void refuse(Refusal cause) {
+        reject(cause.toString());
+        refusal = cause;
     }
 
     void reject(String message) {

@@ -9,8 +9,16 @@ import org.jspecify.annotations.Nullable;
  * @param routingMode how the router routes the command
  * @param aggregation how replies from several nodes are combined
  * @param note a usage note, or the reason that the command is unsupported; may be empty
+ * @param remedy what to use instead of an unsupported command; may be empty
+ * @param conflicting whether the command is unsupported because nodes describe it differently
  */
-record RoutingPolicy(@Nullable CommandKind kind, RoutingMode routingMode, ReplyAggregation aggregation, String note) {
+record RoutingPolicy(
+        @Nullable CommandKind kind,
+        RoutingMode routingMode,
+        ReplyAggregation aggregation,
+        String note,
+        String remedy,
+        boolean conflicting) {
 
     /** Parses a row of {@code treatments.tsv}. The first field, the command name, is ignored. */
     static RoutingPolicy parse(String[] fields) {
@@ -18,7 +26,9 @@ record RoutingPolicy(@Nullable CommandKind kind, RoutingMode routingMode, ReplyA
                 fields[1].equals("-") ? null : CommandKind.valueOf(fields[1]),
                 RoutingMode.valueOf(fields[2]),
                 fields[3].equals("-") ? ReplyAggregation.NONE : ReplyAggregation.valueOf(fields[3]),
-                fields.length > 4 ? fields[4] : "");
+                fields.length > 4 ? fields[4] : "",
+                fields.length > 5 ? fields[5] : "",
+                false);
     }
 
     /**
@@ -48,10 +58,16 @@ record RoutingPolicy(@Nullable CommandKind kind, RoutingMode routingMode, ReplyA
             return refused("its keys cannot be determined from the request");
         }
         boolean blocking = command.flags().contains("blocking");
-        return new RoutingPolicy(null, blocking ? RoutingMode.BLOCKING : RoutingMode.KEYED, ReplyAggregation.NONE, "");
+        return new RoutingPolicy(
+                null, blocking ? RoutingMode.BLOCKING : RoutingMode.KEYED, ReplyAggregation.NONE, "", "", false);
     }
 
     static RoutingPolicy refused(String reason) {
-        return new RoutingPolicy(null, RoutingMode.REFUSED, ReplyAggregation.NONE, reason);
+        return new RoutingPolicy(null, RoutingMode.REFUSED, ReplyAggregation.NONE, reason, "", false);
+    }
+
+    static RoutingPolicy conflict(String firstNode, String secondNode) {
+        String reason = "nodes '" + firstNode + "' and '" + secondNode + "' disagree about where its keys are";
+        return new RoutingPolicy(null, RoutingMode.REFUSED, ReplyAggregation.NONE, reason, "", true);
     }
 }

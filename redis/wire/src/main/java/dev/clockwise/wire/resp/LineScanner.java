@@ -83,7 +83,7 @@ final class LineScanner {
     }
 
     static ProtocolException frameTooLong(int limit) {
-        return new ProtocolException("the request or reply exceeds the limit of " + limit + " bytes");
+        return ProtocolException.limitExceeded("the request or reply exceeds the limit of " + limit + " bytes");
     }
 
     /**

@@ -148,7 +148,7 @@ public final class RequestReader {
             throw new ProtocolException("invalid " + MULTIBULK_LENGTH);
         }
         if (count > limits.arguments()) {
-            throw new ProtocolException(
+            throw ProtocolException.limitExceeded(
                     "a request must have at most " + limits.arguments() + " arguments (was " + count + ")");
         }
         if (count <= 0) { // Redis ignores empty requests
@@ -238,7 +238,7 @@ public final class RequestReader {
         in.getBytes(start, line);
         byte[][] arguments = InlineCommand.split(line);
         if (arguments.length > limits.arguments()) {
-            throw new ProtocolException(
+            throw ProtocolException.limitExceeded(
                     "a request must have at most " + limits.arguments() + " arguments (was " + arguments.length + ")");
         }
         in.readerIndex(end + 1);

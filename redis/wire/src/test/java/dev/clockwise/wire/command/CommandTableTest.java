@@ -157,7 +157,7 @@ class CommandTableTest {
         assertThat(routingModeOf("blpop", "k", "0")).isEqualTo(RoutingMode.BLOCKING);
         assertThat(routingModeOf("client", "list")).isEqualTo(RoutingMode.LOCAL);
         assertThat(routingModeOf("cluster", "info")).isEqualTo(RoutingMode.REFUSED);
-        assertThat(requireSpec("acl", "list").refusalError())
+        assertThat(requireSpec("acl", "list").refusal().toString())
                 .isEqualTo("ERR command 'acl|list' is refused: users are defined in the router's configuration");
     }
 
@@ -246,7 +246,7 @@ class CommandTableTest {
         assertThat(find(learnedTable, "orphan", "sub")).isNull();
         CommandSpec search = find(learnedTable, "FT.SEARCH", "index");
         assertThat(search).isNotNull();
-        assertThat(search.refusalError())
+        assertThat(search.refusal().toString())
                 .isEqualTo("ERR command 'ft.search' is refused: it has no keys, and its effect is unknown");
         CommandSpec wait = find(learnedTable, "WAITAOF");
         assertThat(wait).isNotNull();
@@ -268,7 +268,7 @@ class CommandTableTest {
         CommandTable mergedTable = tableFromNodeA.learn(list(command("FOO.SET", "write", 2, spec(2))), "b");
         CommandSpec spec = find(mergedTable, "foo.set", "k");
         assertThat(spec).isNotNull();
-        assertThat(spec.refusalError())
+        assertThat(spec.refusal().toString())
                 .isEqualTo("ERR command 'foo.set' is refused: nodes 'a' and 'b' disagree about where its keys are");
         assertThat(mergedTable.learn(list(command("foo.set", "write", 1, spec(1))), "c"))
                 .isSameAs(mergedTable);

@@ -10,8 +10,7 @@ import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.CallAttempt;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
-import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
@@ -273,8 +272,8 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         void giveUp(Redirect redirect) {
-            String error = redirect.clientError();
-            finish(RouterError.ofCall(isTransaction() ? RedisProtocol.discardedError(error) : error));
+            ErrorReply error = redirect.clientError();
+            finish((isTransaction() ? error.discardingTransaction() : error).encode());
         }
 
         private boolean isTransaction() {

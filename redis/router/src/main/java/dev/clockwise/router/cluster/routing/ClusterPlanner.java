@@ -1,6 +1,8 @@
 package dev.clockwise.router.cluster.routing;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -42,9 +44,11 @@ public final class ClusterPlanner extends RoutePlanner {
     @Override
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule rule) {
         if (!areInOneGroup(request, routes)) {
-            throw new RefusedException("CROSSSLOT keys of '" + spec.name() + "' are in several slots ("
-                    + CrossNodeErrors.listKeys(request, keys(), key -> " in " + slot(request, key))
-                    + "): give them the same {tag}, or send one command per slot");
+            String locations = CrossNodeErrors.listKeys(request, keys(), key -> " in " + slot(request, key));
+            throw new RefusedException(ErrorPrefix.CROSSSLOT
+                    .error("keys of '" + spec.name() + "' are in several slots (")
+                    .withKeys(locations, ")")
+                    .withRemedy(Remedy.afterColon("give them the same {tag}, or send one command per slot")));
         }
     }
 
@@ -52,8 +56,10 @@ public final class ClusterPlanner extends RoutePlanner {
     public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {
         findKeys(spec, request);
         if (keys().size() > 0 && slot(request, 0) != slot(firstKey)) {
-            throw new RefusedException("CROSSSLOT this transaction uses slot " + slot(firstKey) + ", but a key of '"
-                    + spec.name() + "' is in slot " + slot(request, 0) + ": give them the same {tag}");
+            throw new RefusedException(ErrorPrefix.CROSSSLOT
+                    .error("this transaction uses slot " + slot(firstKey) + ", but a key of '" + spec.name()
+                            + "' is in slot " + slot(request, 0))
+                    .withRemedy(Remedy.afterColon("give them the same {tag}")));
         }
     }
 

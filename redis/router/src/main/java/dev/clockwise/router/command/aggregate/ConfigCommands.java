@@ -5,7 +5,10 @@ import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.connection.InternalCall;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlan;
@@ -79,8 +82,12 @@ public final class ConfigCommands {
             }
         }
         if (!differences.isEmpty()) {
-            return RouterError.of("ERR the nodes differ in " + Formatting.list(differences, MAX_LISTED_DIFFERENCES)
-                    + ": set the same value on all nodes, or query each node directly");
+            return ErrorPrefix.ERR
+                    .error(
+                            Reason.UNSUPPORTED,
+                            "the nodes differ in " + Formatting.list(differences, MAX_LISTED_DIFFERENCES))
+                    .withRemedy(Remedy.afterColon("set the same value on all nodes, or query each node directly"))
+                    .encode();
         }
         return reply(settingsByNode.get(0), client);
     }
@@ -97,7 +104,7 @@ public final class ConfigCommands {
      */
     public static void set(Command command, Backend backend) {
         if (command.request().argumentCount() % 2 != 0) {
-            throw new RefusedException(command.spec().arityError());
+            throw new RefusedException(RouterError.asInRedis(command.spec().arityError()));
         }
         Map<String, String> requested = new LinkedHashMap<>();
         for (int i = 2; i < command.request().argumentCount(); i += 2) {
@@ -127,10 +134,14 @@ public final class ConfigCommands {
                 String name = setting.getKey();
                 String value = current.get(name);
                 if (value == null || !normalize(name, value).equals(normalize(name, setting.getValue()))) {
-                    return RouterError.of("ERR CONFIG SET cannot change settings through the router ("
-                            + ServerText.sanitize(name)
+                    String detail = ServerText.sanitize(name)
                             + " is " + (value == null ? "unknown" : "'" + ServerText.sanitize(value) + "'")
-                            + " at node " + nodes.get(i).quotedId() + "): set it on each node");
+                            + " at node " + nodes.get(i).quotedId();
+                    return ErrorPrefix.ERR
+                            .error(Reason.UNSUPPORTED, "CONFIG SET cannot change settings through the router")
+                            .withDetail(detail, "")
+                            .withRemedy(Remedy.afterColon("set it on each node"))
+                            .encode();
                 }
             }
         }

@@ -3,8 +3,7 @@ package dev.clockwise.router.command.aggregate;
 import static dev.clockwise.router.connection.RedisProtocol.isError;
 
 import dev.clockwise.router.backend.ClientContext;
-import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.wire.command.CommandSpec;
@@ -192,17 +191,16 @@ public final class ReplyMerger {
             bounds[part] = reply.getByte(reply.readerIndex()) == '*'
                     ? ValueParser.elementBounds(reply)
                     : new int[] {reply.readerIndex()};
-            if (isError(replies[part])
-                    && replies[part].toString(StandardCharsets.UTF_8).startsWith("-TOOLARGE ")) {
+            if (RouterError.isTooLarge(reply)) {
                 return replies[part].retainedDuplicate();
             }
             if (bounds[part].length != expected[part] + 1 && !client.acceptsPartialMget()) {
-                return isError(reply) ? reply.retainedDuplicate() : RouterError.of(PendingReply.UNEXPECTED_REPLY_ERROR);
+                return isError(reply) ? reply.retainedDuplicate() : RouterError.UNEXPECTED_REPLY.encode();
             }
             bytes += (long) (reply.writerIndex() - bounds[part][0]) * (isError(reply) ? expected[part] : 1);
         }
         if (bytes > client.session().loop().memory().maxReplyBytes()) {
-            return RouterError.of(client.session().loop().memory().replyTooLargeError());
+            return client.session().loop().memory().replyTooLargeError().encode();
         }
         int[] next = new int[replies.length];
         ByteBuf joined = ReadBuffers.allocate((int) bytes);
@@ -214,7 +212,7 @@ public final class ReplyMerger {
             } else if (isError(replies[part])) {
                 out.raw(replies[part]);
             } else {
-                out.error(PendingReply.UNEXPECTED_REPLY_ERROR);
+                out.error(RouterError.UNEXPECTED_REPLY.text());
             }
         }
         return joined;

@@ -222,7 +222,7 @@ public final class BlockingCommands {
             } else if (redirect != null) {
                 reply.release();
                 if (!scheduleRetry(redirect, loop.nanoTime() - sentAtNanos)) {
-                    command.pending().completeWithCallError(redirect.clientError());
+                    command.pending().completeWithError(redirect.clientError());
                 }
             } else {
                 super.onReply(reply);

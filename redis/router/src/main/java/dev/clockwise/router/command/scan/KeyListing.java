@@ -8,7 +8,8 @@ import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.connection.CallClient;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.node.NodeClient;
@@ -58,7 +59,7 @@ public final class KeyListing {
         try {
             cursor = Long.parseUnsignedLong(command.request().argument(1).toString(StandardCharsets.US_ASCII));
         } catch (NumberFormatException e) {
-            command.pending().completeWithError("ERR invalid cursor");
+            command.pending().completeWithError(ErrorPrefix.ERR.error("invalid cursor"));
             return;
         }
 
@@ -107,8 +108,9 @@ public final class KeyListing {
     }
 
     static ByteBuf cursorTooLarge(long cursor) {
-        return RouterError.of("ERR a node returned the scan cursor " + Long.toUnsignedString(cursor)
-                + ", which is too large for the router to encode");
+        String problem = "a node returned the scan cursor " + Long.toUnsignedString(cursor)
+                + ", which is too large for the router to encode";
+        return ErrorPrefix.ERR.error(Reason.UNSUPPORTED, problem).encode();
     }
 
     /**
@@ -203,8 +205,7 @@ public final class KeyListing {
             }
             if (found.isEmpty() && error != null) {
                 command.pending()
-                        .completeWithCallError(
-                                NodeClient.CommandFailure.of(error).error());
+                        .completeWithError(NodeClient.CommandFailure.of(error).clientError());
             } else {
                 chooseOrSearch(command, planner, found, inconclusive);
             }
@@ -235,8 +236,8 @@ public final class KeyListing {
                     })
                     .exceptionally(error -> {
                         command.pending()
-                                .completeWithCallError(
-                                        NodeClient.CommandFailure.of(error).error());
+                                .completeWithError(
+                                        NodeClient.CommandFailure.of(error).clientError());
                         return null;
                     });
         }

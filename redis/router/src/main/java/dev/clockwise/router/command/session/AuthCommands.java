@@ -1,6 +1,9 @@
 package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
@@ -12,11 +15,13 @@ import java.util.function.Supplier;
 /** Handles AUTH and HELLO. Passwords are never stored or logged. Thread-safe. */
 public final class AuthCommands {
 
-    public static final String NOAUTH_ERROR = "NOAUTH Authentication required.";
+    public static final RouterError NOAUTH_ERROR = ErrorPrefix.NOAUTH.error("Authentication required.");
 
-    static final String INVALID_NAME_ERROR = "ERR Client names cannot contain spaces, newlines or special characters.";
+    static final RouterError INVALID_NAME_ERROR =
+            ErrorPrefix.ERR.error("Client names cannot contain spaces, newlines or special characters.");
 
-    private static final String WRONGPASS_ERROR = "WRONGPASS invalid username-password pair or user is disabled.";
+    private static final RouterError WRONGPASS_ERROR =
+            ErrorPrefix.WRONGPASS.error("invalid username-password pair or user is disabled.");
 
     private final Authenticator authenticator;
 
@@ -37,12 +42,13 @@ public final class AuthCommands {
     void auth(RedisClient client, Command command) {
         Request request = command.request();
         if (request.argumentCount() > 3) {
-            command.pending().completeWithError("ERR syntax error");
+            command.pending().completeWithError(RouterError.SYNTAX);
         } else if (request.argumentCount() == 2 && !authenticator.isAuthRequired()) {
             command.pending()
-                    .completeWithError(
-                            "ERR AUTH <password> called without any password configured for the default user."
-                                    + " Are you sure your configuration is correct?");
+                    .completeWithError(ErrorPrefix.ERR.error(
+                            Reason.NO_USERS,
+                            "AUTH <password> called without any password configured for the default user."
+                                    + " Are you sure your configuration is correct?"));
         } else {
             boolean hasUser = request.argumentCount() == 3;
             String user = hasUser ? text(request, 1) : Authenticator.DEFAULT_USER;
@@ -61,8 +67,8 @@ public final class AuthCommands {
                 command.pending()
                         .completeWithError(
                                 text(request, 1).matches("-?[0-9]{1,18}")
-                                        ? "NOPROTO unsupported protocol version"
-                                        : "ERR Protocol version is not an integer or out of range");
+                                        ? ErrorPrefix.NOPROTO.error("unsupported protocol version")
+                                        : ErrorPrefix.ERR.error("Protocol version is not an integer or out of range"));
                 return;
             }
             version = request.argumentEquals(1, "3") ? RespWriter.RESP3 : RespWriter.RESP2;
@@ -78,7 +84,10 @@ public final class AuthCommands {
                     return;
                 }
             } else {
-                command.pending().completeWithError("ERR Syntax error in HELLO option '" + text(request, i) + "'");
+                command.pending()
+                        .completeWithError(ErrorPrefix.ERR
+                                .error("Syntax error in HELLO option '" + text(request, i) + "'")
+                                .redactedAs("Syntax error in HELLO option …"));
                 return;
             }
         }
@@ -89,10 +98,10 @@ public final class AuthCommands {
             authenticate(client, command, user, password, onSuccess);
         } else if (!command.session().requests().isLoggedIn()) {
             command.pending()
-                    .completeWithError(
-                            "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
+                    .completeWithError(ErrorPrefix.NOAUTH.error(
+                            "HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH"
                                     + " <user> <pass> option can be used to authenticate the client and select the RESP protocol"
-                                    + " version at the same time");
+                                    + " version at the same time"));
         } else {
             onSuccess.run();
         }
@@ -134,7 +143,9 @@ public final class AuthCommands {
             }
             case REJECTED -> command.pending().completeWithError(WRONGPASS_ERROR);
             case BUSY -> {
-                command.pending().completeWithError("ERR too many concurrent logins: try again");
+                command.pending()
+                        .completeWithError(
+                                ErrorPrefix.ERR.error(Reason.OVERLOADED, "too many concurrent logins: try again"));
                 command.session().closeGracefully();
             }
         }

@@ -1,6 +1,9 @@
 package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.wire.command.CommandSpec;
 
 /**
@@ -31,9 +34,11 @@ public final class DatabaseSelection {
         return rejected && spec.name().equals("flushdb");
     }
 
-    public String unsafeFlushError() {
-        return "ERR FLUSHDB is refused: this connection's last SELECT was rejected, so it would flush database "
-                + session.database()
-                + "; check the topology's 'databases' setting, then send SELECT again or reconnect";
+    public RouterError unsafeFlushError() {
+        String problem = "FLUSHDB is refused: this connection's last SELECT was rejected, so it would flush database "
+                + session.database();
+        return ErrorPrefix.ERR
+                .error(Reason.DATABASE, problem)
+                .withRemedy("check the topology's 'databases' setting, then send SELECT again or reconnect");
     }
 }

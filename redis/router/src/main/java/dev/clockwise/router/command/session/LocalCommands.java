@@ -2,6 +2,8 @@ package dev.clockwise.router.command.session;
 
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.RefusedException;
@@ -60,14 +62,16 @@ public final class LocalCommands {
             case "client|setinfo" -> out.simpleString("OK");
             // redis-cli continues only if it receives exactly this error text.
             case "readonly", "readwrite" ->
-                throw new RefusedException("ERR This instance has cluster support disabled");
+                throw new RefusedException(ErrorPrefix.ERR.error("This instance has cluster support disabled"));
             case "client|info" -> out.verbatim(clientListLine(client));
             case "client|list" -> {
                 StringBuilder lines = new StringBuilder();
                 clients.all().forEach(other -> lines.append(clientListLine(other)));
                 out.verbatim(lines.toString());
             }
-            default -> throw new RefusedException("ERR command '" + spec.name() + "' is not implemented by the router");
+            default ->
+                throw new RefusedException(ErrorPrefix.ERR.error(
+                        Reason.UNSUPPORTED, "command '" + spec.name() + "' is not implemented by the router"));
         }
     }
 
@@ -91,7 +95,7 @@ public final class LocalCommands {
 
     private static void ping(RedisClient client, Request request, RespWriter out) {
         if (request.argumentCount() > 2) {
-            throw new RefusedException("ERR wrong number of arguments for 'ping' command");
+            throw new RefusedException(ErrorPrefix.ERR.error("wrong number of arguments for 'ping' command"));
         } else if (client.subscriptions().isInSubscriberMode()) {
             out.array(2).bulkString("pong");
             out.bulkString(request.argumentCount() == 2 ? request.argument(1) : Unpooled.EMPTY_BUFFER);

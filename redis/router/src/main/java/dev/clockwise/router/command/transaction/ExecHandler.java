@@ -7,13 +7,13 @@ import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.command.scan.ElementScans;
 import dev.clockwise.router.connection.Call;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
@@ -21,7 +21,6 @@ import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -125,13 +124,13 @@ final class ExecHandler {
         if (redirect != null) {
             reply.release();
             if (!scheduleRetry(redirect)) {
-                completeWithError(RedisProtocol.discardedError(redirect.clientError()));
+                completeWithError(redirect.clientError().discardingTransaction());
             }
             return;
         }
         redirects.onTransactionAccepted(command.client());
         if (RedisProtocol.isExecAbort(reply)) {
-            String error = reply.toString(StandardCharsets.UTF_8).substring(1).strip();
+            ErrorReply error = ErrorReply.decode(reply);
             reply.release();
             completeWithError(error); // does not wait for replication
         } else if (partConsumer != null) {
@@ -149,15 +148,15 @@ final class ExecHandler {
             completeWithError(
                     failure.kind() == Failure.Kind.UNKNOWN
                             ? failure.error()
-                            : RedisProtocol.discardedError(failure.error()));
+                            : failure.error().discardingTransaction());
         }
     }
 
-    private void completeWithError(String error) {
+    private void completeWithError(ErrorReply error) {
         if (partConsumer == null) {
-            command.pending().completeWithCallError(error);
+            command.pending().completeWithError(error);
         } else {
-            partConsumer.accept(RouterError.ofCall(error));
+            partConsumer.accept(error.encode());
         }
     }
 
@@ -169,7 +168,7 @@ final class ExecHandler {
         try {
             return ElementScans.withClientCursor(command.client(), node, reply, scanIndexes);
         } catch (RuntimeException e) {
-            return RouterError.of(PendingReply.UNEXPECTED_REPLY_ERROR);
+            return RouterError.UNEXPECTED_REPLY.encode();
         } finally {
             reply.release();
         }

@@ -9,7 +9,9 @@ import dev.clockwise.router.backend.TransactionPart;
 import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.command.aggregate.ReplyMerger;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandSpec;
@@ -17,7 +19,6 @@ import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -150,11 +151,15 @@ final class SplitTransaction {
         if (!RedisProtocol.isExecAbort(reply)) {
             return reply.retainedDuplicate();
         }
-        String cause = reply.toString(StandardCharsets.UTF_8)
-                .substring(1)
-                .replace(RedisProtocol.DISCARDED_ERROR, "")
+        String cause = ErrorReply.decode(reply)
+                .text()
+                .replace(ErrorReply.DISCARDED, "")
                 .strip();
-        return RouterError.of("ERR this command's node discarded its part of a split transaction, but other"
-                + " nodes may have executed theirs: " + cause);
+        String problem = "this command's node discarded its part of a split transaction, but other nodes may have"
+                + " executed theirs";
+        return ErrorPrefix.ERR
+                .error(Reason.ABORTED, problem + ": " + cause)
+                .redactedAs(problem)
+                .encode();
     }
 }

@@ -11,7 +11,10 @@ import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.backend.TransactionConnections;
 import dev.clockwise.router.backend.TransactionPart;
-import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
@@ -54,6 +57,14 @@ public final class Transaction {
 
     private static final byte[] OK = RespConversions.toArgument("+OK\r\n");
     private static final byte[] QUEUED = RespConversions.toArgument("+QUEUED\r\n");
+
+    private static final RouterError ABORTED_ERROR =
+            ErrorPrefix.EXECABORT.error("Transaction discarded because of previous errors.");
+    private static final RouterError KEYS_SEPARATED_ERROR = ErrorPrefix.EXECABORT
+            .error(
+                    Reason.CROSS_NODE,
+                    "Transaction discarded because its keys are no longer on one node: nothing was executed")
+            .withRemedy("give them the same hash tag");
 
     private final ClientContext client;
 
@@ -181,8 +192,10 @@ public final class Transaction {
         CommandSpec spec = command.spec();
         if (open) {
             switch (spec.name()) {
-                case "multi" -> command.pending().completeWithError("ERR MULTI calls can not be nested");
-                case "watch" -> command.pending().completeWithError("ERR WATCH inside MULTI is not allowed");
+                case "multi" ->
+                    command.pending().completeWithError(ErrorPrefix.ERR.error("MULTI calls can not be nested"));
+                case "watch" ->
+                    command.pending().completeWithError(ErrorPrefix.ERR.error("WATCH inside MULTI is not allowed"));
                 case "exec" -> exec(command, backend);
                 case "discard" -> cancel(command);
                 default -> queue(command, backend);
@@ -197,7 +210,8 @@ public final class Transaction {
                 case "unwatch" -> cancel(command);
                 default ->
                     command.pending()
-                            .completeWithError("ERR " + spec.name().toUpperCase(Locale.ROOT) + " without MULTI");
+                            .completeWithError(
+                                    ErrorPrefix.ERR.error(spec.name().toUpperCase(Locale.ROOT) + " without MULTI"));
             }
         }
     }
@@ -216,8 +230,10 @@ public final class Transaction {
         int database = client.session().database();
         Databases.requireServed(planner.table(), Math.max(database, highestTargetDatabase));
         if (watching && watchDatabase != database) {
-            throw new RefusedException("ERR keys are watched in database " + watchDatabase + ", but database "
-                    + database + " is selected: a transaction uses one database; send SELECT before WATCH");
+            String problem = "keys are watched in database " + watchDatabase + ", but database " + database
+                    + " is selected: a transaction uses one database";
+            throw new RefusedException(
+                    ErrorPrefix.ERR.error(Reason.DATABASE, problem).withRemedy("send SELECT before WATCH"));
         }
     }
 
@@ -301,13 +317,16 @@ public final class Transaction {
     /** Rejects commands that need several nodes, or that would change the state of the node connection. */
     private void requireAllowed(CommandSpec spec, Request request) {
         if (Databases.selectsAnother(spec, request, client.session().database())) {
-            throw new RefusedException(
-                    "ERR SELECT cannot change the database inside a transaction: send it before MULTI");
+            throw new RefusedException(ErrorPrefix.ERR
+                    .error(Reason.UNSUPPORTED, "SELECT cannot change the database inside a transaction")
+                    .withRemedy(Remedy.afterColon("send it before MULTI")));
         }
         if (!spec.isAllowedInTransaction()) {
-            throw new RefusedException("ERR command '" + spec.name()
-                    + "' is not allowed in a transaction, which runs on a single node (routing of this command: "
-                    + spec.routingMode().description() + ")");
+            throw new RefusedException(ErrorPrefix.ERR.error(
+                    Reason.UNSUPPORTED,
+                    "command '" + spec.name()
+                            + "' is not allowed in a transaction, which runs on a single node (routing of this command: "
+                            + spec.routingMode().description() + ")"));
         }
     }
 
@@ -369,13 +388,11 @@ public final class Transaction {
             }
             Node target = aborted ? null : resolveNode(planner);
             if (aborted) {
-                command.pending().completeWithError(RedisProtocol.DISCARDED_ERROR);
+                command.pending().completeWithError(ABORTED_ERROR);
             } else if (keysMoved && watching) {
                 command.reply(RespWriter::nullArray);
             } else if (keysMoved) {
-                command.pending()
-                        .completeWithError("EXECABORT Transaction discarded because its keys are no longer on one node:"
-                                + " nothing was executed; give them the same hash tag");
+                command.pending().completeWithError(KEYS_SEPARATED_ERROR);
             } else if (target != null) {
                 send(target, command, backend);
             } else if (queued.isEmpty()) {
@@ -385,7 +402,7 @@ public final class Transaction {
                 send(keylessNode(planner), command, backend);
             }
         } catch (RefusedException refused) {
-            command.pending().completeWithError(RedisProtocol.discardedError(refused.error()));
+            command.pending().completeWithError(refused.error().discardingTransaction());
         }
         reset();
     }

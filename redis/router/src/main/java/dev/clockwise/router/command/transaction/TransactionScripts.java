@@ -5,6 +5,7 @@ import dev.clockwise.router.backend.QueuedCommand;
 import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
@@ -52,11 +53,13 @@ final class TransactionScripts {
         List<ByteBuf> replies = ValueParser.elements(execReply);
         for (CallBySha call : calls) {
             if (call.index() < replies.size() && isNoScript(replies.get(call.index()))) {
-                pending.recordQueuedRejection(
-                        call.command(),
-                        "NOSCRIPT a transaction skipped script " + call.sha() + ", which this router could not supply"
-                                + " to node " + node.quotedId() + "; load it with SCRIPT LOAD through every router or"
-                                + " restart the client, and then redo the skipped work");
+                String problem = "a transaction skipped script " + call.sha()
+                        + ", which this router could not supply to node " + node.quotedId();
+                pending.recordQueuedRejection(ErrorPrefix.NOSCRIPT
+                        .error(problem)
+                        .withRemedy("load it with SCRIPT LOAD through every router or restart the client, and then"
+                                + " redo the skipped work")
+                        .withCommand(call.command()));
             }
         }
     }

@@ -2,6 +2,8 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.route.RefusedException;
@@ -78,7 +80,7 @@ final class AckTracker implements ClientContext.Attachment {
         long timeoutMillis = parseInteger(command.request(), 2);
         long requiredReplicas = parseInteger(command.request(), 1);
         if (timeoutMillis < 0) {
-            throw new RefusedException("ERR timeout is negative");
+            throw new RefusedException(ErrorPrefix.ERR.error("timeout is negative"));
         }
         FleetLoop loop = command.session().loop();
         if (pendingWrites == 0 || requiredReplicas <= 0) {
@@ -112,7 +114,7 @@ final class AckTracker implements ClientContext.Attachment {
         try {
             return Long.parseLong(request.argument(argument).toString(StandardCharsets.US_ASCII));
         } catch (NumberFormatException e) {
-            throw new RefusedException("ERR value is not an integer or out of range");
+            throw new RefusedException(RouterError.NOT_AN_INTEGER);
         }
     }
 }

@@ -2,7 +2,9 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.ReplyGate;
-import dev.clockwise.router.connection.Failure;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.replication.Replicator;
 import java.util.Collections;
@@ -27,7 +29,7 @@ final class PendingCopies implements Replicator.Callback {
     private final boolean isRead;
     private int outstanding;
     private int replicas = Integer.MAX_VALUE;
-    private @Nullable String error;
+    private @Nullable RouterError error;
     private Iterator<DeferredKey> remaining = Collections.emptyIterator();
 
     /**
@@ -79,10 +81,14 @@ final class PendingCopies implements Replicator.Callback {
     @Override
     public void onFailed(String reason) {
         error = isRead
-                ? "TRYAGAIN the replicas did not confirm this read (" + reason + "): retry the read"
-                : Failure.Kind.UNKNOWN.code()
-                        + " the command may have been executed, but the replicas did not confirm it (" + reason
-                        + "): read the key before you resend the command";
+                ? ErrorPrefix.TRYAGAIN
+                        .error("the replicas did not confirm this read")
+                        .withDetail(reason, "")
+                        .withRemedy(Remedy.afterColon("retry the read"))
+                : ErrorPrefix.OUTCOMEUNKNOWN
+                        .error("the command may have been executed, but the replicas did not confirm it")
+                        .withDetail(reason, "")
+                        .withRemedy(Remedy.afterColon("read the key before you resend the command"));
         onCopied(0);
     }
 }

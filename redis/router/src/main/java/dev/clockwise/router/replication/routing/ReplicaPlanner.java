@@ -1,6 +1,7 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
@@ -101,8 +102,9 @@ public final class ReplicaPlanner extends RoutePlanner {
     public List<Node> allNodes() {
         List<Node> nodes = super.allNodes();
         if (nodes.isEmpty() || membership.isBehind()) {
-            throw new RefusedException(
-                    "TRYAGAIN this router has no in-sync node: the command was not executed; see the router's log");
+            throw new RefusedException(ErrorPrefix.TRYAGAIN
+                    .error("this router has no in-sync node: the command was not executed")
+                    .withRemedy("see the router's log"));
         }
         return nodes;
     }
@@ -110,9 +112,9 @@ public final class ReplicaPlanner extends RoutePlanner {
     @Override
     public List<Node> nodesWithAllKeys() {
         if (membership.mayLackCopies()) {
-            throw new RefusedException(
-                    "TRYAGAIN some keys may have no in-sync copy, and this command needs all keys: it was not"
-                            + " executed; see clockwise topology show");
+            throw new RefusedException(ErrorPrefix.TRYAGAIN
+                    .error("some keys may have no in-sync copy, and this command needs all keys: it was not executed")
+                    .withRemedy("see clockwise topology show"));
         }
         requireNotIsolated();
         return allNodes();

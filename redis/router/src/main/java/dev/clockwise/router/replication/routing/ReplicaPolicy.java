@@ -1,6 +1,8 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -19,10 +21,10 @@ public final class ReplicaPolicy implements KeyPolicy {
 
     private static final Route HELD = new Route.Held(null);
 
-    static final String ISOLATED_ERROR =
-            "TRYAGAIN neither the topology store nor a majority of the in-sync nodes confirms this router's topology,"
-                    + " so its data could be stale: the command was not executed; use another router, or run"
-                    + " clockwise status";
+    static final RouterError ISOLATED_ERROR = ErrorPrefix.TRYAGAIN
+            .error("neither the topology store nor a majority of the in-sync nodes confirms this router's"
+                    + " topology, so its data could be stale: the command was not executed")
+            .withRemedy("use another router, or run clockwise status");
 
     private final ReplicationOptions options;
     private final KeyPolicy delegate;
@@ -60,9 +62,10 @@ public final class ReplicaPolicy implements KeyPolicy {
                     membership,
                     HealthCause.STALE_TOPOLOGY,
                     Node.NONE,
-                    "TRYAGAIN the nodes have seen a topology newer than version " + membership.version()
-                            + ", and this router cannot read it: the command was not executed; check the router's"
-                            + " connection to the store");
+                    ErrorPrefix.TRYAGAIN
+                            .error("the nodes have seen a topology newer than version " + membership.version()
+                                    + ", and this router cannot read it: the command was not executed")
+                            .withRemedy("check the router's connection to the store"));
         }
         ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key);
         Holder primary = replicaSet.primary();
@@ -86,27 +89,33 @@ public final class ReplicaPolicy implements KeyPolicy {
                         membership,
                         HealthCause.NO_IN_SYNC_COPY,
                         Node.NONE,
-                        nodeDownError(membership, primary)
-                                + ", and no other in-sync copy of this key is reachable: nothing was sent; bring"
-                                + " one of the key's nodes back; if all have restarted, run clockwise recover");
+                        nodeDownError(membership, primary, ", and no other in-sync copy of this key is reachable")
+                                .withRemedy(
+                                        "bring one of the key's nodes back; if all have restarted, run clockwise recover"));
     }
 
-    private String noInSyncCopyError(Membership membership, ReplicaSet replicaSet) {
+    private RouterError noInSyncCopyError(Membership membership, ReplicaSet replicaSet) {
         Holder lastInSync = replicaSet.completeCopy();
         boolean becomesMiss = options.lostKeys() == ReplicationOptions.LostKeys.MISS;
         if (membership.isInLegacyRecovery()) {
-            return "TRYAGAIN no copy of this key is in sync: the command was not executed; wait until clockwise"
-                    + " recover has finished";
+            return ErrorPrefix.TRYAGAIN
+                    .error("no copy of this key is in sync: the command was not executed")
+                    .withRemedy("wait until clockwise recover has finished");
         } else if ((lastInSync != null && lastInSync.receivesWrites())
                 || (becomesMiss && replicaSet.bestCopy() != null)) {
-            return "TRYAGAIN the nodes of this key are being resynced: the command was not executed";
+            return ErrorPrefix.TRYAGAIN.error("the nodes of this key are being resynced: the command was not executed");
         } else if (becomesMiss) {
-            return "NODEDOWN no node of this key is in sync or joining: nothing was sent; start one of them, or see the router's log";
+            return ErrorPrefix.NODEDOWN
+                    .error("no node of this key is in sync or joining: nothing was sent")
+                    .withRemedy("start one of them, or see the router's log");
         }
         return lastInSync == null
-                ? "NODEDOWN the last in-sync copy of this key was lost in a restart or flush: nothing was sent; run clockwise recover"
-                : "NODEDOWN " + lastInSync + " has the last in-sync copy of this key, and is down: nothing was sent;"
-                        + " bring it back; if its data is lost, run clockwise recover";
+                ? ErrorPrefix.NODEDOWN
+                        .error("the last in-sync copy of this key was lost in a restart or flush: nothing was sent")
+                        .withRemedy("run clockwise recover")
+                : ErrorPrefix.NODEDOWN
+                        .error(lastInSync + " has the last in-sync copy of this key, and is down: nothing was sent")
+                        .withRemedy("bring it back; if its data is lost, run clockwise recover");
     }
 
     private Route routeWrite(Membership membership, ReplicaSet replicaSet, Holder primary) {
@@ -116,9 +125,11 @@ public final class ReplicaPolicy implements KeyPolicy {
                     membership,
                     HealthCause.NODE_DOWN,
                     unreachable.node(),
-                    nodeDownError(membership, unreachable)
-                            + " and has not been failed over, so its copy of this key cannot be updated: nothing"
-                            + " was sent; see the router's log");
+                    nodeDownError(
+                                    membership,
+                                    unreachable,
+                                    " and has not been failed over, so its copy of this key cannot be updated")
+                            .withRemedy("see the router's log"));
         }
         if (replicaSet.awaitsPromotion() && membership.isAwaitingFailover()) {
             return HELD;
@@ -129,16 +140,20 @@ public final class ReplicaPolicy implements KeyPolicy {
                 : new Route.Refused(
                         HealthCause.WRITE_QUORUM,
                         Node.NONE,
-                        "NOREPLICAS " + replicaSet.inSyncCount() + " of this key's " + replicaSet.copyCount()
-                                + " copies are in sync, and a write needs " + quorum
-                                + ": nothing was sent; bring the nodes back, or lower minInSync");
+                        ErrorPrefix.NOREPLICAS
+                                .error(replicaSet.inSyncCount() + " of this key's " + replicaSet.copyCount()
+                                        + " copies are in sync, and a write needs " + quorum
+                                        + ": nothing was sent")
+                                .withRemedy("bring the nodes back, or lower minInSync"));
     }
 
-    private static String nodeDownError(Membership membership, Holder holder) {
-        return "NODEDOWN " + holder + " is down (" + membership.unreachableReason(holder) + ")";
+    private static RouterError nodeDownError(Membership membership, Holder holder, String effect) {
+        return ErrorPrefix.NODEDOWN
+                .error(holder + " is down")
+                .withDetail(String.valueOf(membership.unreachableReason(holder)), effect + ": nothing was sent");
     }
 
-    private static Route heldOrRefused(Membership membership, HealthCause cause, Node node, String error) {
+    private static Route heldOrRefused(Membership membership, HealthCause cause, Node node, RouterError error) {
         Route.Refused refused = new Route.Refused(cause, node, error);
         return membership.isAwaitingFailover() ? new Route.Held(refused) : refused;
     }

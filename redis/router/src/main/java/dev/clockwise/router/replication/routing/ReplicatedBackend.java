@@ -21,6 +21,7 @@ import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.standalone.StandaloneBackend;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
@@ -61,13 +62,15 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     @Override
-    public String refusalOf(CommandSpec spec) {
+    public @Nullable Refusal refusalOf(CommandSpec spec) {
         // With a rule, TS.ADD also writes a key that its request does not name.
         if (spec.name().equals("ts.createrule")) {
-            return "ERR command 'ts.createrule' is refused: neither a compaction rule nor its results would be"
-                    + " replicated; use nodes with Redis replicas instead of the topology's 'replicas'";
+            return Refusal.of(
+                    spec,
+                    "neither a compaction rule nor its results would be replicated",
+                    "use nodes with Redis replicas instead of the topology's 'replicas'");
         }
-        return spec.name().equals("wait") ? "" : super.refusalOf(spec);
+        return spec.name().equals("wait") ? null : super.refusalOf(spec);
     }
 
     @Override

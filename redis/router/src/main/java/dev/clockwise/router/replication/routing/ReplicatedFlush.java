@@ -2,8 +2,10 @@ package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -66,14 +68,15 @@ final class ReplicatedFlush implements Replicator.Callback {
                 || (request.argumentCount() == 2
                         && !request.argumentEquals(1, "async")
                         && !request.argumentEquals(1, "sync"))) {
-            throw new RefusedException("ERR syntax error");
+            throw new RefusedException(RouterError.SYNTAX);
         }
         if (membership.holders().stream()
                 .anyMatch(holder -> holder.receivesWrites() && !membership.isReachable(holder))) {
             throw membership.isAwaitingFailover()
                     ? new HeldException()
-                    : new RefusedException(
-                            "NODEDOWN a node is down, and has not been failed over: nothing was deleted; see the router's log");
+                    : new RefusedException(ErrorPrefix.NODEDOWN
+                            .error("a node is down, and has not been failed over: nothing was deleted")
+                            .withRemedy("see the router's log"));
         }
         command.session().pauseUntilReplied();
         scan();
@@ -89,8 +92,10 @@ final class ReplicatedFlush implements Replicator.Callback {
         }
         if (problem != null) {
             command.pending()
-                    .completeWithError(Failure.Kind.UNKNOWN.code() + " some keys might not have been deleted ("
-                            + problem + "): send the command again");
+                    .completeWithError(ErrorPrefix.OUTCOMEUNKNOWN
+                            .error("some keys might not have been deleted")
+                            .withDetail(problem, "")
+                            .withRemedy(Remedy.afterColon("send the command again")));
         } else if (nodes.isEmpty()) {
             command.reply("OK");
         } else {

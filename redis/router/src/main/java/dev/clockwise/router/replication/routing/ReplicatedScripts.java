@@ -4,15 +4,14 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.catalog.ScriptPolicy;
-import dev.clockwise.router.connection.Failure;
-import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
-import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.replication.ReplicationScript;
@@ -190,14 +189,18 @@ public final class ReplicatedScripts {
      * too, so a script that may write gets OUTCOMEUNKNOWN.
      */
     ByteBuf unwrap(ByteBuf reply, boolean mayWrite, List<byte[]> written) {
-        if (!mayWrite || !RedisProtocol.isError(reply) || !MemoryBudget.isReplyTooLargeError(reply)) {
+        if (!mayWrite || !RouterError.isTooLarge(reply)) {
             return ScriptWrapper.unwrap(reply, written);
         }
         reply.release();
-        String message = "the reply of a script was too large for the router, so any undeclared keys that the script"
-                + " wrote are not replicated: return less data or raise -Xmx, then run clockwise audit --repair";
-        warn(message);
-        return RouterError.of(Failure.Kind.UNKNOWN.code() + " " + message);
+        String problem = "the reply of a script was too large for the router, so any undeclared keys that the script"
+                + " wrote are not replicated";
+        String remedy = "return less data or raise -Xmx, then run clockwise audit --repair";
+        warn(problem + ": " + remedy);
+        return ErrorPrefix.OUTCOMEUNKNOWN
+                .error(problem)
+                .withRemedy(Remedy.afterColon(remedy))
+                .encode();
     }
 
     private void warn(String message) {

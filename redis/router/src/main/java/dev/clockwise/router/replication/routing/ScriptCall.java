@@ -5,7 +5,8 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.connection.RouterError;
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.wire.command.CommandKind;
@@ -60,7 +61,7 @@ final class ScriptCall extends RelayedCall {
         List<byte[]> written = new ArrayList<>();
         ByteBuf reply = scripts.unwrap(wrappedReply, command.spec().kind() != CommandKind.READ, written);
         onWritten.accept(written);
-        if (RedisProtocol.isError(reply) && !(reply instanceof RouterError)) {
+        if (RedisProtocol.isError(reply) && RouterError.in(reply) == null) {
             String error = ScriptWrapper.withSha(reply.toString(StandardCharsets.ISO_8859_1), clientSha);
             reply.release();
             replyWithError(error);
@@ -87,10 +88,10 @@ final class ScriptCall extends RelayedCall {
                 .client()
                 .execute("SCRIPT", "LOAD", ByteBufUtil.getBytes(request.argument(1)))
                 .whenComplete((sha, cause) -> command.pending()
-                        .completeWithCallError(
+                        .completeWithError(
                                 cause == null
-                                        ? error.substring(1).strip()
-                                        : NodeClient.CommandFailure.of(cause).error()));
+                                        ? new ServerError(error.substring(1).strip())
+                                        : NodeClient.CommandFailure.of(cause).clientError()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.clockwise.router.replication.routing;
 
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.replication.LargeKeyGuard;
@@ -37,8 +38,10 @@ final class WriteLimits {
         growingKeys(spec, keys).forEach(largeKeyGuard::checkCanGrow);
         Holder fullReplica = replicator.findFullReplica(membership, keys);
         if (fullReplica != null) {
-            throw new RefusedException("OOM command not allowed when used memory > 'maxmemory' at " + fullReplica
-                    + ", a replica of this key: nothing was sent; delete keys, or raise its maxmemory");
+            throw new RefusedException(ErrorPrefix.OOM
+                    .error("command not allowed when used memory > 'maxmemory' at " + fullReplica
+                            + ", a replica of this key: nothing was sent")
+                    .withRemedy("delete keys, or raise its maxmemory"));
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.clockwise.server.admin.metrics;
 
 import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.node.NodeMeter;
-import dev.clockwise.router.rejection.Reason;
 import dev.clockwise.router.rejection.RejectionMeter.Series;
 import dev.clockwise.router.replication.ReplicationMeter;
 import dev.clockwise.server.admin.status.EventLoopSample;
