@@ -1,8 +1,8 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.router.route.RoutePlanner;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -42,7 +42,7 @@ final class ChannelHandover {
         }
         String channel = message.channel(bytes);
         SubscriberConnection oldConnection =
-                hub.findConnection(RoutePlanner.ownerOf(previousTable, channel.getBytes(StandardCharsets.ISO_8859_1)));
+                hub.findConnection(KeyOwners.ownerOf(previousTable, channel.getBytes(StandardCharsets.ISO_8859_1)));
         if (oldConnection == from || Notifications.isKeyspaceChannel(channel)) {
             return false;
         }

@@ -5,8 +5,8 @@ import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.Notifications;
-import dev.clockwise.router.route.RoutePlanner;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -123,7 +123,7 @@ final class NotificationFilter {
      * may be the key's fallback node.
      */
     private void deliverIfOwned(byte[] key, PushMessage message, ByteBuf bytes, RoutingTable current) {
-        Node owner = RoutePlanner.ownerOf(table, key);
+        Node owner = KeyOwners.ownerOf(table, key);
         // A cluster primary has no keys of other nodes, and it can receive a slot before the router sees that.
         boolean clusterPrimary = table.broadcastsMessages() && current.has(Endpoint.of(node));
         if (clusterPrimary || hub.findConnection(owner) == connection || (current.isOut(owner) && !table.moves(key))) {

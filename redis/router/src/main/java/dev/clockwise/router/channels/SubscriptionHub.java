@@ -10,6 +10,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.RoutePlanner;
 import io.netty.buffer.ByteBuf;
@@ -191,7 +192,7 @@ public final class SubscriptionHub implements TableWatcher {
         if (table.broadcastsMessages()) {
             if (topic.source == null) {
                 topic.source = connectionTo(
-                        table, RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
+                        table, KeyOwners.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1)));
             }
             found.add(topic.source);
         }
@@ -209,7 +210,7 @@ public final class SubscriptionHub implements TableWatcher {
         if (topic.spansAllNodes()) {
             return table.serving();
         }
-        Node owner = RoutePlanner.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
+        Node owner = KeyOwners.ownerOf(table, topic.name().getBytes(StandardCharsets.ISO_8859_1));
         return owner.isNone() ? List.of() : List.of(owner);
     }
 

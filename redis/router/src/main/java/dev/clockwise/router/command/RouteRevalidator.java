@@ -50,7 +50,7 @@ record RouteRevalidator(Function<RoutingTable, Backend> backends, CommandDiscove
         if (spec == null || planner.requiresReplication(spec)) {
             return false;
         }
-        List<byte[]> keys = planner.keysOf(spec, request);
+        List<byte[]> keys = planner.keys().copyAll(spec, request);
         KeyPolicy.Use use = spec.kind() == CommandKind.READ ? KeyPolicy.Use.READ : KeyPolicy.Use.PINNED;
         return switch (spec.routingMode()) {
             case EVERY, SCAN -> false;

@@ -54,7 +54,7 @@ record NodeErrors(Node node, NodeAddress address) {
     /** Returns the failure for a call that may have been sent before it timed out or lost its connection. */
     Failure outcomeUnknown(DisconnectReason cause) {
         String outcome = ": the command may have been executed";
-        RouterError error = cause.kind() == DisconnectReason.Kind.TIMEOUT
+        RouterError error = cause.equals(DisconnectReason.TIMEOUT)
                 ? ErrorPrefix.OUTCOMEUNKNOWN.error(this + " " + cause.text() + outcome)
                 : ErrorPrefix.OUTCOMEUNKNOWN
                         .error(this + " was lost")

@@ -5,8 +5,8 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
-import dev.clockwise.router.route.RoutePlanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -179,7 +179,7 @@ public final class NearCache implements TableWatcher {
         Map<TrackingConnection, List<HotKey>> tracked = new HashMap<>();
         long nowNanos = loop.nanoTime();
         for (HotKey key : loop.isClosed() ? List.<HotKey>of() : keys.all()) {
-            Node node = RoutePlanner.servingNode(table, policy, key.key, KeyPolicy.Use.READ);
+            Node node = KeyOwners.servingNode(table, policy, key.key, KeyPolicy.Use.READ);
             Retry retry = retries.get(node.id());
             if (node.isNone()
                     || nowNanos - key.bypassedUntilNanos < 0

@@ -139,7 +139,7 @@ public final class NearCacheReader {
         } else if (spec.kind() != CommandKind.READ) {
             recordWrite(command, planner, keys);
         } else if (command.routingMode() == RoutingMode.SPLIT
-                && planner.knownKeysOf(spec, request).stream().allMatch(name -> keys.find(name) == null)) {
+                && planner.keys().copyAllIfKnown(spec, request).stream().allMatch(name -> keys.find(name) == null)) {
             return false;
         }
         state.barrier.onBypass(command.sequence());
@@ -227,7 +227,7 @@ public final class NearCacheReader {
             written.addAll(keys.all());
         } else if (command.routingMode() != RoutingMode.TRANSACTION
                 && command.spec().kind() != CommandKind.KEYLESS) {
-            collectHotKeys(planner.knownKeysOf(command.spec(), command.request()), keys, written);
+            collectHotKeys(planner.keys().copyAllIfKnown(command.spec(), command.request()), keys, written);
         }
         invalidateBeforeReply(command, written);
     }

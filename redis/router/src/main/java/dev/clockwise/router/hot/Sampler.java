@@ -2,6 +2,7 @@ package dev.clockwise.router.hot;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
@@ -46,7 +47,8 @@ public final class Sampler {
         }
         RandomGenerator random = loop.random();
         countdown = random.nextInt(1, 2 * MEAN_INTERVAL);
-        List<byte[]> keys = spec.kind() == CommandKind.KEYLESS ? List.of() : planner.knownKeysOf(spec, request);
+        List<byte[]> keys =
+                spec.kind() == CommandKind.KEYLESS ? List.of() : planner.keys().copyAllIfKnown(spec, request);
         KeySampleSink.Access access = spec.kind() != CommandKind.READ
                 ? KeySampleSink.Access.WRITE
                 : database == 0 && CacheableRead.isCacheable(spec) && !planner.requiresReplication(spec)
@@ -54,7 +56,7 @@ public final class Sampler {
                         : KeySampleSink.Access.READ;
         for (byte[] key : keys) {
             Node node = planner.selectReadNode(key);
-            samples.add(key, access, node.isNone() ? RoutePlanner.ownerOf(planner.table(), key) : node, MEAN_INTERVAL);
+            samples.add(key, access, node.isNone() ? KeyOwners.ownerOf(planner.table(), key) : node, MEAN_INTERVAL);
         }
     }
 }

@@ -12,10 +12,10 @@ import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.ReplicaSet;
 import dev.clockwise.router.route.Route;
-import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -148,13 +148,12 @@ final class ImpactCalculator {
     }
 
     private void addKeyImpact(byte[] key, double share) {
-        HealthProblem readProblem =
-                problemOf(RoutePlanner.routeOf(table, router.policy(), key, KeyPolicy.Use.READ), true);
+        HealthProblem readProblem = problemOf(KeyOwners.routeOf(table, router.policy(), key, KeyPolicy.Use.READ), true);
         if (readProblem != null) {
             add(readProblem, share, share);
             return;
         }
-        Route route = RoutePlanner.routeOf(table, router.policy(), key, KeyPolicy.Use.WRITE);
+        Route route = KeyOwners.routeOf(table, router.policy(), key, KeyPolicy.Use.WRITE);
         HealthProblem writeProblem = problemOf(route, false);
         Membership membership = table.membership();
         if (membership != null) {

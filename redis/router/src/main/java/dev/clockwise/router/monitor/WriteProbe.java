@@ -3,7 +3,6 @@ package dev.clockwise.router.monitor;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.router.cluster.ClusterView;
-import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
@@ -11,6 +10,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.node.Endpoint;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.wire.reply.RespConversions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ final class WriteProbe {
 
         static {
             for (int suffix = 1, found = 0; found < SUFFIXES.length; suffix++) {
-                int slot = ClusterPlanner.slot(RespConversions.toArgument(KEY_PREFIX + suffix));
+                int slot = KeyOwners.slot(RespConversions.toArgument(KEY_PREFIX + suffix));
                 found += SUFFIXES[slot] == 0 ? 1 : 0;
                 SUFFIXES[slot] = suffix;
             }

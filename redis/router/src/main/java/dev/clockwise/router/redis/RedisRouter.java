@@ -27,10 +27,10 @@ import dev.clockwise.router.replication.ReplicationSupervisor;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.replication.routing.ReplicaPolicy;
 import dev.clockwise.router.route.HoldPolicy;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.ReroutePolicy;
-import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.router.standalone.TrackingGuard;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.command.CommandTable;
@@ -146,7 +146,7 @@ public final class RedisRouter implements AutoCloseable {
 
     /** Returns the node that serves reads of a key under a table, or {@link Node#NONE}. */
     public Node selectReadNode(RoutingTable table, byte[] key) {
-        return RoutePlanner.servingNode(table, policy, key, KeyPolicy.Use.READ);
+        return KeyOwners.servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
     /** Returns the policy that routes each key. */

@@ -13,9 +13,9 @@ import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.ReplicaSet;
-import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -450,7 +450,7 @@ public final class Replicator implements TableWatcher {
 
     /** Completes a copy after replication was turned off, or after the move that enabled it was canceled. */
     private void completeUnreplicated(PendingCopy copy, RoutingTable table) {
-        Node owner = RoutePlanner.ownerOf(table, copy.key);
+        Node owner = KeyOwners.ownerOf(table, copy.key);
         if (table.version() != copy.membership.version() + 1
                 || !MovingKeys.server(owner).equals(copy.primary.server())) {
             failCallback(copy, "the key's owner may have changed");

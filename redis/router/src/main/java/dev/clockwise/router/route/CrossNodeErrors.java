@@ -8,10 +8,8 @@ import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -31,7 +29,7 @@ public final class CrossNodeErrors {
 
     /** Returns the error for a command, given the node of each key. */
     static RefusedException inCommand(
-            RoutingTable table, CommandSpec spec, Request request, KeyPositions keys, List<Node> nodes) {
+            RoutingTable table, CommandSpec spec, Request request, RequestKeys keys, List<Node> nodes) {
         String locations = listKeys(request, keys, i -> " at " + nodes.get(i).id());
         String subject = "keys of '" + spec.name() + "' ";
         RouterError error = nodes.stream().distinct().count() == 1
@@ -41,8 +39,7 @@ public final class CrossNodeErrors {
                 : ErrorPrefix.CROSSNODE
                         .error(subject + "are on different nodes (")
                         .withKeys(locations, ")");
-        Stream<byte[]> names = IntStream.range(0, keys.size())
-                .mapToObj(i -> ByteBufUtil.getBytes(request.argument(keys.argumentIndex(i))));
+        Stream<byte[]> names = IntStream.range(0, keys.size()).mapToObj(i -> keys.copy(request, i));
         return new RefusedException(
                 error.withRemedy(remedy(table, names, ", or send a separate command for each key")));
     }
@@ -58,7 +55,7 @@ public final class CrossNodeErrors {
     }
 
     /** Lists the first keys of a request, each followed by its location. */
-    public static String listKeys(Request request, KeyPositions keys, IntFunction<String> location) {
+    public static String listKeys(Request request, RequestKeys keys, IntFunction<String> location) {
         return IntStream.range(0, Math.min(MAX_LISTED_KEYS, keys.size()))
                 .mapToObj(i -> formatKey(request, keys.argumentIndex(i)) + location.apply(i))
                 .collect(Collectors.joining(

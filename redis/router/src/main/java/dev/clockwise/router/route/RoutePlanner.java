@@ -2,21 +2,15 @@ package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
-import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.error.ErrorPrefix;
-import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
-import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
-import dev.clockwise.wire.command.KeyPositions;
-import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
@@ -27,8 +21,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +42,8 @@ public class RoutePlanner {
     private final KeyPolicy policy;
     private final MultiKeyRule rule;
 
-    /** The key positions of the current request. */
-    private final KeyPositions keys = new KeyPositions(this::isUnshardedPattern);
-
-    /** A reusable buffer, so that typical keys need no allocation. */
-    private final byte[] scratch = new byte[4 << 10];
+    private final RequestKeys keys;
+    private final TransactionPlanner transactions = new TransactionPlanner(this);
 
     /** Creates the planner of one table in one event loop. */
     public RoutePlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
@@ -62,10 +51,19 @@ public class RoutePlanner {
         this.table = table;
         this.policy = policy;
         this.rule = rule;
+        this.keys = new RequestKeys(table);
     }
 
     public final RoutingTable table() {
         return table;
+    }
+
+    public final RequestKeys keys() {
+        return keys;
+    }
+
+    public TransactionPlanner transactions() {
+        return transactions;
     }
 
     /** The fast path: returns the owner of a single-key request, or null if the request needs a {@link #plan}. */
@@ -74,7 +72,7 @@ public class RoutePlanner {
         if (argument == 0) {
             return null;
         }
-        byte[] key = readKey(request, argument);
+        byte[] key = keys.read(request, argument);
         Node owner = requireOwner(table.placement().owner(key, 0, request.length(argument)));
         return policy.isServedByOwner(table, owner, key, request.length(argument)) ? owner : null;
     }
@@ -96,7 +94,7 @@ public class RoutePlanner {
     protected final RoutePlan plan(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule keyRule) {
         if (spec.routingMode() != RoutingMode.SPLIT) {
             requireTogether(spec, request, routes, keyRule);
-        } else if (!areInOneGroup(request, routes)) {
+        } else if (splitsBySlot() ? !keys.areInOneSlot(request) : !areOnSameNode(routes)) {
             return split(spec, request, routes);
         }
         Node node = routes.isEmpty() ? keylessNode(spec) : routes.get(0).node();
@@ -127,61 +125,6 @@ public class RoutePlanner {
     }
 
     /**
-     * Returns the node for a command of a transaction.
-     *
-     * @param pinned the transaction's node so far, or null
-     * @return {@code pinned} if the command has no key
-     */
-    public @Nullable Node transactionNode(
-            CommandSpec spec, Request request, @Nullable Node pinned, List<byte[]> earlierKeys) {
-        if (runsOnAnyNode(spec)) {
-            return pinned;
-        }
-        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.PINNED);
-        if (routes.isEmpty() && !defaultsToUnshardedNode(spec)) {
-            return pinned;
-        }
-        requireTogether(spec, request, routes, MultiKeyRule.SAME_NODE);
-        Node node = routes.isEmpty() ? keylessNode(spec) : routes.get(0).node();
-        if (pinned != null && !pinned.id().equals(node.id())) {
-            throw CrossNodeErrors.inTransaction(
-                    table,
-                    spec,
-                    pinned,
-                    node,
-                    Stream.concat(earlierKeys.stream().limit(1), keysOf(spec, request).stream()));
-        }
-        return node;
-    }
-
-    /** Plans one command of a split transaction, or returns null if any node can execute it. */
-    public final @Nullable RoutePlan transactionPlan(CommandSpec spec, Request request) {
-        List<Route.To> routes = routes(spec, request, KeyPolicy.Use.PINNED);
-        return routes.isEmpty() ? null : plan(spec, request, routes, MultiKeyRule.SAME_NODE);
-    }
-
-    /** Called with the watched and queued keys of each transaction that is sent. */
-    public void onTransaction(List<byte[]> transactionKeys) {}
-
-    /** Returns whether a transaction may be split into one transaction for each node. */
-    public boolean maySplitTransactions() {
-        return true;
-    }
-
-    /**
-     * Returns whether the command is a PUBLISH that any node can execute, because messages are broadcast to all nodes.
-     */
-    public final boolean runsOnAnyNode(CommandSpec spec) {
-        return table.broadcastsMessages() && spec.name().equals("publish");
-    }
-
-    /**
-     * Rejects a command that cannot share a transaction with {@code firstKey}, even if its keys are on the same node.
-     * This implementation accepts every command.
-     */
-    public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {}
-
-    /**
      * Returns whether SCAN, KEYS and RANDOMKEY should return a key found on a node. Keys that its server does not
      * serve are hidden.
      */
@@ -193,16 +136,6 @@ public class RoutePlanner {
     /** Returns a number that changes when scans must restart although the servers are the same. All routers agree on it. */
     public long cursorEpoch() {
         return table.topology().epoch();
-    }
-
-    /** Returns the node for all keys of a transaction, or null if they are not on one node. */
-    public @Nullable Node transactionNode(List<byte[]> transactionKeys) {
-        List<Route.To> routes = new ArrayList<>(transactionKeys.size());
-        for (byte[] key : transactionKeys) {
-            routes.add(requireServed(
-                    policy.route(table, requireOwner(table.placement().owner(key)), key, KeyPolicy.Use.PINNED)));
-        }
-        return areOnSameNode(routes) ? routes.get(0).node() : null;
     }
 
     /**
@@ -223,79 +156,26 @@ public class RoutePlanner {
     /** Like {@link #serves}, under a later table. */
     public final boolean servesUnder(RoutingTable later, Node node, byte[] key, KeyPolicy.Use use) {
         return !ReservedKeys.contains(key)
-                && Endpoint.of(servingNode(later, policy, key, use)).equals(Endpoint.of(node));
-    }
-
-    /** Returns the node that currently serves a key, or {@link Node#NONE}. Thread-safe. */
-    public static Node servingNode(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
-        Node owner = table.placement().owner(key);
-        if (owner.isNone() || policy.isServedByOwner(table, owner, key, key.length)) {
-            return owner;
-        }
-        return policy.route(table, owner, key, use) instanceof Route.To to ? to.node() : Node.NONE;
-    }
-
-    /** Returns the route that a command for a key would take. The table must have an active node. Thread-safe. */
-    public static Route routeOf(RoutingTable table, KeyPolicy policy, byte[] key, KeyPolicy.Use use) {
-        return policy.route(table, table.placement().owner(key), key, use);
-    }
-
-    /**
-     * Returns the owner of a key or channel, or its primary under replication. The result depends only on the topology
-     * document, so that all routers choose the same node.
-     */
-    public static Node ownerOf(RoutingTable table, byte[] name) {
-        Membership membership = table.membership();
-        return membership == null || membership.isHealthy()
-                ? table.placement().owner(name)
-                : ReplicaSet.threadLocal()
-                        .load(membership, name)
-                        .channelHolder()
-                        .node();
-    }
-
-    /** Returns copies of a request's keys or channels. */
-    public final List<byte[]> keysOf(CommandSpec spec, Request request) {
-        findKeys(spec, request);
-        List<byte[]> copies = new ArrayList<>(keys.size());
-        for (int i = 0; i < keys.size(); i++) {
-            copies.add(copyArgument(request, keys.argumentIndex(i)));
-        }
-        return copies;
-    }
-
-    /** Like {@link #keysOf}, but returns an empty list if the keys cannot be determined. */
-    public final List<byte[]> knownKeysOf(CommandSpec spec, Request request) {
-        try {
-            return keysOf(spec, request);
-        } catch (RefusedException unknown) {
-            return List.of();
-        }
+                && Endpoint.of(KeyOwners.servingNode(later, policy, key, use)).equals(Endpoint.of(node));
     }
 
     /** Returns the node that currently serves a key's reads, or {@link Node#NONE}. */
     public final Node selectReadNode(byte[] key) {
-        return servingNode(table, policy, key, KeyPolicy.Use.READ);
+        return KeyOwners.servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
     /** Returns whether the command runs on the unsharded node if it declares no keys. */
-    public final boolean defaultsToUnshardedNode(CommandSpec spec) {
+    final boolean defaultsToUnshardedNode(CommandSpec spec) {
         return spec.isScript()
                 && spec.routingMode() != RoutingMode.EVERY
                 && table.topology().sharding().isPresent();
     }
 
     /** Returns the node for a command without keys. */
-    public final Node keylessNode(CommandSpec spec) {
+    final Node keylessNode(CommandSpec spec) {
         return defaultsToUnshardedNode(spec)
-                ? requireServed(routeOf(table, policy, Sharding.unshardedKey(), KeyPolicy.Use.PINNED))
-                        .node()
+                ? pinnedRoute(Sharding.unshardedKey()).node()
                 : anyNode();
-    }
-
-    private boolean isUnshardedPattern(byte[] key, String patternPrefix) {
-        return !table.placement().isSharded(key, 0, key.length)
-                && !table.placement().mayShard(patternPrefix);
     }
 
     /** Returns a node for a command that uses no data. */
@@ -326,20 +206,7 @@ public class RoutePlanner {
 
     /** Like {@link #allNodes}, for a command that must reach every key. */
     public List<Node> nodesWithAllKeys() {
-
         return allNodes();
-    }
-
-    protected final void findKeys(CommandSpec spec, Request request) {
-        int unused = spec.routingMode() == RoutingMode.CHANNEL
-                ? spec.findChannels(request, keys)
-                : spec.findKeys(request, keys);
-        String error = keys.error();
-        if (error != null) {
-            Refusal refusal = keys.refusal();
-            throw new RefusedException(refusal == null ? RouterError.asInRedis(error) : RouterError.of(refusal));
-        }
-        Databases.parseTarget(table, spec, request); // rejects a MOVE or COPY to a database beyond the count
     }
 
     /** Returns the route of each key, hashing each key once. */
@@ -347,20 +214,19 @@ public class RoutePlanner {
         if (spec.routingMode() == RoutingMode.CHANNEL) {
             return List.of(new Route.To(requireOwner(channelNode(spec, request)), null));
         }
-        findKeys(spec, request);
+        keys.find(spec, request);
         if (keys.size() == 0 && spec.isScript()) {
             holdDuringCutover();
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
-            byte[] key = readKey(request, keys.argumentIndex(i));
+            byte[] key = keys.read(request, keys.argumentIndex(i));
             int length = request.length(keys.argumentIndex(i));
             Node owner = requireOwner(table.placement().owner(key, 0, length));
             routes.add(
                     policy.isServedByOwner(table, owner, key, length)
                             ? new Route.To(owner, null)
-                            : requireServed(
-                                    policy.route(table, owner, copyArgument(request, keys.argumentIndex(i)), use)));
+                            : requireServed(policy.route(table, owner, keys.copy(request, i), use)));
         }
         return routes;
     }
@@ -370,12 +236,20 @@ public class RoutePlanner {
      * because notifications from other nodes are filtered out.
      */
     public final Node channelNode(CommandSpec spec, Request request) {
-        findKeys(spec, request);
-        byte[] channel = copyArgument(request, keys.argumentIndex(0));
+        keys.find(spec, request);
+        byte[] channel = keys.copy(request, 0);
         byte[] key = spec.name().equals("publish")
-                ? Notifications.keyOf(new String(channel, StandardCharsets.ISO_8859_1), () -> copyArgument(request, 2))
+                ? Notifications.keyOf(
+                        new String(channel, StandardCharsets.ISO_8859_1),
+                        () -> ByteBufUtil.getBytes(request.argument(2)))
                 : null;
-        return ownerOf(table, key == null ? channel : key);
+        return KeyOwners.ownerOf(table, key == null ? channel : key);
+    }
+
+    /** Returns the route of a key for a command that stays on its node. */
+    final Route.To pinnedRoute(byte[] key) {
+        return requireServed(
+                policy.route(table, requireOwner(table.placement().owner(key)), key, KeyPolicy.Use.PINNED));
     }
 
     private static Route.To requireServed(Route route) {
@@ -383,23 +257,6 @@ public class RoutePlanner {
             return to;
         }
         throw route instanceof Route.Refused refused ? new RefusedException(refused.error()) : new HeldException();
-    }
-
-    /** Returns an array that starts with the key and is valid until the next call. Rejects reserved keys. */
-    protected final byte[] readKey(Request request, int argument) {
-        int length = request.length(argument);
-        byte[] key = length <= scratch.length ? scratch : new byte[length];
-        request.frame().getBytes(request.start(argument), key, 0, length);
-        if (ReservedKeys.contains(key, length)) {
-            String name = new String(key, 0, length, StandardCharsets.US_ASCII);
-            throw new RefusedException(ErrorPrefix.ERR
-                    .error(
-                            Reason.UNSUPPORTED,
-                            "key '" + name + "' is reserved for "
-                                    + (name.equals(Fence.KEY) ? "fencing outdated routers" : "the replication state"))
-                    .withRemedy("choose another key"));
-        }
-        return key;
     }
 
     private static Node requireOwner(Node node) {
@@ -413,7 +270,9 @@ public class RoutePlanner {
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule keyRule) {
         if (routes.size() > 1
                 && !(areOnSameNode(routes)
-                        && (keyRule == MultiKeyRule.SAME_NODE || table.active().size() == 1 || haveSameTag(request)))) {
+                        && (keyRule == MultiKeyRule.SAME_NODE
+                                || table.active().size() == 1
+                                || keys.haveSameTag(request)))) {
             throw CrossNodeErrors.inCommand(
                     table,
                     spec,
@@ -423,7 +282,7 @@ public class RoutePlanner {
         }
     }
 
-    private static boolean areOnSameNode(List<Route.To> routes) {
+    static boolean areOnSameNode(List<Route.To> routes) {
         for (Route.To route : routes) {
             if (!route.node().equals(routes.get(0).node())) {
                 return false;
@@ -432,54 +291,12 @@ public class RoutePlanner {
         return true;
     }
 
-    private boolean haveSameTag(Request request) {
-        byte[] first = table.placement().affinity(copyArgument(request, keys.argumentIndex(0)));
-        return IntStream.range(1, keys.size())
-                .allMatch(i ->
-                        Arrays.equals(first, table.placement().affinity(copyArgument(request, keys.argumentIndex(i)))));
+    /** Returns whether a command such as MGET is split into one part for each hash slot, instead of each node. */
+    protected boolean splitsBySlot() {
+        return false;
     }
 
-    /** Returns whether the keys of the current request are in one {@link #group}. */
-    protected boolean areInOneGroup(Request request, List<Route.To> routes) {
-        return areOnSameNode(routes);
-    }
-
-    /** Returns the group of the current request's key at an index. A command such as MGET is split into one part for each group. */
-    protected Object group(Request request, int keyIndex, Node node) {
-        return node.id();
-    }
-
-    /** Returns the Redis Cluster slot of a key. */
-    public static int slot(byte[] key) {
-        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(key, 0, key.length);
-    }
-
-    /** Returns the Redis Cluster slot of the current request's key at an index. */
-    protected final int slot(Request request, int keyIndex) {
-        int argument = keys.argumentIndex(keyIndex);
-        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(readKey(request, argument), 0, request.length(argument));
-    }
-
-    protected final boolean areInOneSlot(Request request, List<Route.To> routes) {
-        for (int i = 1; i < routes.size(); i++) {
-            if (slot(request, i) != slot(request, 0)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Returns the plural noun for the groups in error messages. */
-    protected String groupName() {
-        return "nodes";
-    }
-
-    /** Returns the positions of the current request's keys. */
-    protected final KeyPositions keys() {
-        return keys;
-    }
-
-    /** Builds the same command for each group, with only that group's keys. */
+    /** Builds the same command for each node or slot, with only its keys. */
     private RoutePlan split(CommandSpec spec, Request request, List<Route.To> routes) {
         Map<Object, Integer> partByGroup = new HashMap<>();
         int[] partOfKey = new int[routes.size()];
@@ -488,7 +305,9 @@ public class RoutePlanner {
         Map<Integer, List<Route.FollowUp>> followUps = new HashMap<>();
         for (int key = 0; key < routes.size(); key++) {
             Route.To route = routes.get(key);
-            Integer known = partByGroup.putIfAbsent(group(request, key, route.node()), nodes.size());
+            Object group =
+                    splitsBySlot() ? keys.slot(request, key) : route.node().id();
+            Integer known = partByGroup.putIfAbsent(group, nodes.size());
             partOfKey[key] = known == null ? nodes.size() : known;
             keyCounts[partOfKey[key]]++;
             if (known == null) {
@@ -512,11 +331,10 @@ public class RoutePlanner {
                     request.encodeSubset(arguments[part], spec.keyStep()),
                     followUps.getOrDefault(part, List.of())));
         }
-        return new RoutePlan(parts, spec.aggregation(), partOfKey, groupName());
+        return new RoutePlan(parts, spec.aggregation(), partOfKey, splitsBySlot() ? "slots" : "nodes");
     }
 
     private static RoutePlan.Part unsplitPart(Node node, Request request, List<Route.To> routes) {
-
         List<Route.FollowUp> followUps = new ArrayList<>();
         for (Route.To route : routes) {
             if (route.followUp() != null) {
@@ -524,9 +342,5 @@ public class RoutePlanner {
             }
         }
         return new RoutePlan.Part(node, request.frame().retainedDuplicate(), followUps);
-    }
-
-    private static byte[] copyArgument(Request request, int argument) {
-        return ByteBufUtil.getBytes(request.frame(), request.start(argument), request.length(argument));
     }
 }

@@ -2,10 +2,12 @@ package dev.clockwise.router.standalone;
 
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.Route;
 import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.router.route.TransactionPlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
@@ -13,6 +15,18 @@ import java.util.List;
 /** Routes to unreplicated standalone servers, and records the accepted commands whose keys span hash slots. Not thread-safe. */
 public final class StandalonePlanner extends RoutePlanner {
     private final FleetLoop loop;
+
+    private final TransactionPlanner transactions = new TransactionPlanner(this) {
+        @Override
+        public void onSent(List<byte[]> keys) {
+            for (int i = 1; i < keys.size(); i++) {
+                if (KeyOwners.slot(keys.get(i)) != KeyOwners.slot(keys.get(0))) {
+                    loop.crossSlotCommands().record("exec", loop.nanoTime());
+                    return;
+                }
+            }
+        }
+    };
 
     public StandalonePlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
         super(loop, table, policy, rule);
@@ -22,18 +36,13 @@ public final class StandalonePlanner extends RoutePlanner {
     @Override
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule rule) {
         super.requireTogether(spec, request, routes, rule);
-        if (!areInOneSlot(request, routes)) {
+        if (routes.size() > 1 && !keys().areInOneSlot(request)) {
             loop.crossSlotCommands().record(spec.name(), loop.nanoTime());
         }
     }
 
     @Override
-    public void onTransaction(List<byte[]> keys) {
-        for (int i = 1; i < keys.size(); i++) {
-            if (slot(keys.get(i)) != slot(keys.get(0))) {
-                loop.crossSlotCommands().record("exec", loop.nanoTime());
-                return;
-            }
-        }
+    public TransactionPlanner transactions() {
+        return transactions;
     }
 }

@@ -12,6 +12,7 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.command.CommandSpec;
@@ -240,14 +241,14 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             keys = new HashSet<>();
             for (byte[] key : isTransaction() ? command.transactionKeys() : parseKeys()) {
                 keys.add(ByteBuffer.wrap(key));
-                slot = slot == NO_SLOT ? ClusterPlanner.slot(key) : slot;
+                slot = slot == NO_SLOT ? KeyOwners.slot(key) : slot;
             }
         }
 
         private List<byte[]> parseKeys() {
             Request request = Objects.requireNonNull(
                     new RequestReader(Limits.DEFAULT).read(requestFrame().duplicate()));
-            List<byte[]> parsed = planner.knownKeysOf(command.spec(), request);
+            List<byte[]> parsed = planner.keys().copyAllIfKnown(command.spec(), request);
             request.release();
             return parsed;
         }
@@ -268,7 +269,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             }
             return keys.isEmpty()
                     ? planner.anyNode()
-                    : RoutePlanner.ownerOf(table, keys.iterator().next().array());
+                    : KeyOwners.ownerOf(table, keys.iterator().next().array());
         }
 
         void giveUp(Redirect redirect) {

@@ -8,11 +8,13 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.route.CrossNodeErrors;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.Route;
 import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.router.route.TransactionPlanner;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
@@ -22,65 +24,31 @@ import org.jspecify.annotations.Nullable;
 /** The routing rules of Redis Cluster, where the keys of a command or transaction must share a slot. Not thread-safe. */
 public final class ClusterPlanner extends RoutePlanner {
 
+    private final TransactionPlanner transactions = new SlotTransactionPlanner();
+
     public ClusterPlanner(FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule) {
         super(loop, table, policy, rule);
     }
 
     @Override
-    protected Object group(Request request, int keyIndex, Node node) {
-        return slot(request, keyIndex);
+    protected boolean splitsBySlot() {
+        return true;
     }
 
     @Override
-    protected String groupName() {
-        return "slots";
-    }
-
-    @Override
-    protected boolean areInOneGroup(Request request, List<Route.To> routes) {
-        return areInOneSlot(request, routes);
+    public TransactionPlanner transactions() {
+        return transactions;
     }
 
     @Override
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule rule) {
-        if (!areInOneGroup(request, routes)) {
-            String locations = CrossNodeErrors.listKeys(request, keys(), key -> " in " + slot(request, key));
+        if (routes.size() > 1 && !keys().areInOneSlot(request)) {
+            String locations = CrossNodeErrors.listKeys(request, keys(), key -> " in " + keys().slot(request, key));
             throw new RefusedException(ErrorPrefix.CROSSSLOT
                     .error("keys of '" + spec.name() + "' are in several slots (")
                     .withKeys(locations, ")")
                     .withRemedy(Remedy.afterColon("give them the same {tag}, or send one command per slot")));
         }
-    }
-
-    @Override
-    public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {
-        findKeys(spec, request);
-        if (keys().size() > 0 && slot(request, 0) != slot(firstKey)) {
-            throw new RefusedException(ErrorPrefix.CROSSSLOT
-                    .error("this transaction uses slot " + slot(firstKey) + ", but a key of '" + spec.name()
-                            + "' is in slot " + slot(request, 0))
-                    .withRemedy(Remedy.afterColon("give them the same {tag}")));
-        }
-    }
-
-    /**
-     * Returns the node for a command in a transaction. The node may differ from {@code pinned}, because a transaction
-     * is bound to a slot, which can move.
-     */
-    @Override
-    public @Nullable Node transactionNode(
-            CommandSpec spec, Request request, @Nullable Node pinned, List<byte[]> earlierKeys) {
-        Node node = super.transactionNode(spec, request, null, earlierKeys);
-        return node == null ? pinned : node;
-    }
-
-    /**
-     * Returns false, because each slot would need its own transaction, and each transaction could be redirected
-     * separately.
-     */
-    @Override
-    public boolean maySplitTransactions() {
-        return false;
     }
 
     /** Returns true for cluster nodes, which redirect blocked commands themselves, and false for a former standalone server. */
@@ -103,5 +71,46 @@ public final class ClusterPlanner extends RoutePlanner {
     @Override
     public long cursorEpoch() {
         return 0;
+    }
+
+    /** Binds a transaction to a slot instead of a node. */
+    private final class SlotTransactionPlanner extends TransactionPlanner {
+        SlotTransactionPlanner() {
+            super(ClusterPlanner.this);
+        }
+
+        @Override
+        public void requireCompatible(byte[] firstKey, CommandSpec spec, Request request) {
+            if (runsOnAnyNode(spec)) {
+                return;
+            }
+            keys().find(spec, request);
+            if (keys().size() > 0 && keys().slot(request, 0) != KeyOwners.slot(firstKey)) {
+                throw new RefusedException(ErrorPrefix.CROSSSLOT
+                        .error("this transaction uses slot " + KeyOwners.slot(firstKey) + ", but a key of '"
+                                + spec.name() + "' is in slot " + keys().slot(request, 0))
+                        .withRemedy(Remedy.afterColon("give them the same {tag}")));
+            }
+        }
+
+        /**
+         * Returns the node for a command in a transaction. The node may differ from {@code pinned}, because a transaction
+         * is bound to a slot, which can move.
+         */
+        @Override
+        public @Nullable Node nodeOf(
+                CommandSpec spec, Request request, @Nullable Node pinned, List<byte[]> earlierKeys) {
+            Node node = super.nodeOf(spec, request, null, earlierKeys);
+            return node == null ? pinned : node;
+        }
+
+        /**
+         * Returns false, because each slot would need its own transaction, and each transaction could be redirected
+         * separately.
+         */
+        @Override
+        public boolean maySplit() {
+            return false;
+        }
     }
 }

@@ -184,7 +184,7 @@ public final class BlockingCommands {
             this.version = table.version();
             this.generation = table.generation();
 
-            this.keys = planner.keysOf(command.spec(), command.request());
+            this.keys = planner.keys().copyAll(command.spec(), command.request());
             this.connection = connection;
             this.retainedBytes = 2L * frame.readableBytes();
         }

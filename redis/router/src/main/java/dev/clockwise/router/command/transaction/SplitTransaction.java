@@ -58,13 +58,13 @@ final class SplitTransaction {
         this.client = client;
         for (QueuedCommand command : commands) {
             if (command.keys().size() == 1 && command.spec().routingMode() != RoutingMode.CHANNEL) {
-                Node node = Objects.requireNonNull(planner.transactionNode(command.keys()));
+                Node node = Objects.requireNonNull(planner.transactions().nodeOf(command.keys()));
                 steps.add(new Step(command.spec(), null, List.of(add(node, command))));
                 continue;
             }
             Request request = command.parseRequest();
             try {
-                RoutePlan plan = planner.transactionPlan(command.spec(), request);
+                RoutePlan plan = planner.transactions().planPart(command.spec(), request);
                 if (plan == null) {
                     steps.add(new Step(command.spec(), null, List.of(add(defaultNode, command))));
                     continue;

@@ -1,7 +1,6 @@
 package dev.clockwise.router.command.transaction;
 
 import dev.clockwise.Node;
-import dev.clockwise.Sharding;
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
@@ -17,7 +16,6 @@ import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.HeldException;
-import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
@@ -27,12 +25,9 @@ import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.Unpooled;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,14 +38,6 @@ import org.jspecify.annotations.Nullable;
  * resharding. Only WATCH keeps state on a node. A watched key that moves is treated as modified.
  */
 public final class Transaction {
-    /**
-     * The minimum number of topology versions needed to move a key away and back: hold (the pause before a cutover),
-     * cutover, copy, hold, cutover.
-     */
-    private static final int MIN_ROUND_TRIP_VERSIONS = 5;
-
-    /** Approximate memory per stored key or command, excluding its bytes. */
-    private static final int ENTRY_OVERHEAD_BYTES = 48;
 
     /** A larger transaction would delay the other users of a shared connection, and could fill the replication backlog. */
     private static final int MAX_SHARED_BYTES = 4 << 20;
@@ -68,35 +55,14 @@ public final class Transaction {
 
     private final ClientContext client;
 
-    private List<QueuedCommand> queued = new ArrayList<>();
+    private final Watch watch = new Watch();
+    private TransactionBody body = new TransactionBody();
 
-    /** All watched keys and the keys of all queued commands. */
-    private List<byte[]> keys = new ArrayList<>();
-
-    /** The positions in {@link #keys} of PUBLISH channels, which select a standalone node but no cluster slot. */
-    private final BitSet channels = new BitSet(0);
-
-    private long bytes;
-
-    /** The node that owns {@link #keys}; null if there are no keys, or if the routing table has changed. */
+    /** The node that owns the keys; null if there are no keys, or if the routing table has changed. */
     private @Nullable Node node;
-
-    /** The connection on which WATCH was sent. */
-    private @Nullable DedicatedConnection watchConnection;
-
-    /** The latest topology version under which the watch was valid. */
-    private long watchVersion;
-
-    /** The database of the watched keys. */
-    private int watchDatabase;
-
-    /** The highest database that a queued MOVE or COPY names. */
-    private int highestTargetDatabase;
 
     /** Whether the client is between MULTI and EXEC. */
     private boolean open;
-
-    private boolean watching;
 
     /** Set when a queued command was rejected, which makes EXEC fail. */
     private boolean aborted;
@@ -106,9 +72,6 @@ public final class Transaction {
 
     /** Whether a transaction without WATCH may span several nodes. */
     private final boolean maySplit;
-
-    /** Whether a queued command has a reply of unknown size. */
-    private boolean returnsData;
 
     private final TransactionConnections connections;
 
@@ -123,17 +86,17 @@ public final class Transaction {
     }
 
     public boolean isWatching() {
-        return watching;
+        return watch.isActive();
     }
 
     /** Returns the approximate memory in use. */
     public long bytes() {
-        return bytes;
+        return body.bytes();
     }
 
     /** Returns whether the size of the reply to EXEC depends on stored data. */
     public boolean returnsData() {
-        return returnsData;
+        return body.returnsData();
     }
 
     /**
@@ -141,15 +104,15 @@ public final class Transaction {
      * a script can leave stray bytes on a connection, and a scan cursor must be rewritten after a redirect.
      */
     public boolean needsDedicatedConnection(Backend backend) {
-        for (QueuedCommand command : queued) {
+        for (QueuedCommand command : body.commands()) {
             if (command.spec().isScript()
                     || (command.spec().routingMode() == RoutingMode.ELEMENT_SCAN
                             && backend.redirects().mayRetry())) {
                 return true;
             }
         }
-        return watching
-                || bytes
+        return watch.isActive()
+                || body.bytes()
                         > Math.min(
                                 MAX_SHARED_BYTES,
                                 client.session().loop().memory().backlogLimit());
@@ -163,28 +126,16 @@ public final class Transaction {
     public void onTableChanged(RoutePlanner planner) {
         node = null;
         connections.onTableChanged(planner);
-        DedicatedConnection connection = watchConnection;
-        if (connection == null) {
-            return;
-        }
-        if (!isWatchInvalid(planner, connection)) {
-            watchVersion = planner.table().version();
-            connection.announceVersion();
-        } else {
-            keysMoved = true;
-            unpin();
+        if (!watch.tryRenew(planner, body.keys())) {
+            invalidateWatch();
         }
     }
 
-    /**
-     * Returns whether a topology change has invalidated the watch: a key has moved, the mover has closed the
-     * connection, or the router skipped enough versions for a key to have moved away and back.
-     */
-    private boolean isWatchInvalid(RoutePlanner planner, DedicatedConnection connection) {
-        return planner.table().version() - watchVersion >= MIN_ROUND_TRIP_VERSIONS
-                || !planner.table().hasDatabase(watchDatabase)
-                || (planner.table().version() > watchVersion && connection.isClosed())
-                || !keys.stream().allMatch(key -> planner.serves(connection.node(), key, KeyPolicy.Use.PINNED));
+    /** Treats the watched keys as modified. */
+    private void invalidateWatch() {
+        keysMoved = true;
+        node = null;
+        watch.releaseConnection(() -> {});
     }
 
     /** Handles a transaction command or queues a command. The caller keeps its reference to the request. */
@@ -216,43 +167,29 @@ public final class Transaction {
         }
     }
 
-    /** Treats the watched keys as modified if the node confirmed the watch, but its connection has closed since. */
-    private void checkWatchConnection() {
-        if (watchConnection != null && watchConnection.hasLostWatch()) {
-            keysMoved = true;
-            node = null;
-            unpin();
-        }
-    }
-
     /** Checks that the transaction's databases still exist, and that its watch is in the selected one. */
     private void requireUsableDatabases(RoutePlanner planner) {
         int database = client.session().database();
-        Databases.requireServed(planner.table(), Math.max(database, highestTargetDatabase));
-        if (watching && watchDatabase != database) {
-            String problem = "keys are watched in database " + watchDatabase + ", but database " + database
-                    + " is selected: a transaction uses one database";
-            throw new RefusedException(
-                    ErrorPrefix.ERR.error(Reason.DATABASE, problem).withRemedy("send SELECT before WATCH"));
-        }
+        Databases.requireServed(planner.table(), Math.max(database, body.highestTargetDatabase()));
+        watch.requireDatabase(database);
     }
 
     private void watch(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         requireUsableDatabases(planner);
-        checkWatchConnection();
+        if (watch.isLost()) {
+            invalidateWatch();
+        }
         Node target = resolveCommonNode(planner, command);
         if (target == null) {
             command.reply("OK");
             return;
         }
-        DedicatedConnection connection =
-                acquireDedicated(planner, target, planner.keysOf(command.spec(), command.request()));
-        watchConnection = connection;
-        recordKeys(planner, target, command);
-        watching = true;
-        watchDatabase = client.session().database();
-        watchVersion = planner.table().version();
+        List<byte[]> watched = planner.keys().copyAll(command.spec(), command.request());
+        DedicatedConnection connection = acquireDedicated(planner, target, watched);
+        node = target;
+        body.addKeys(watched);
+        watch.start(connection, planner.table().version(), client.session().database());
         client.session().pauseUntilReplied();
         connection.watch(
                 command,
@@ -270,9 +207,7 @@ public final class Transaction {
         if (redirect == null) {
             return false;
         }
-        keysMoved = true;
-        node = null;
-        unpin();
+        invalidateWatch();
         return backend.redirects().scheduleClientRetry(client, redirect, from, () -> command.reply("OK"));
     }
 
@@ -280,8 +215,7 @@ public final class Transaction {
     private void queue(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         requireAllowed(command.spec(), command.request());
-        highestTargetDatabase = Math.max(
-                highestTargetDatabase, Databases.parseTarget(planner.table(), command.spec(), command.request()));
+        int targetDatabase = Databases.parseTarget(planner.table(), command.spec(), command.request());
         Node target = null;
         if (isSplittable(planner)) {
             requireRoutable(planner, command);
@@ -289,26 +223,18 @@ public final class Transaction {
             target = resolveCommonNode(planner, command);
         }
         backend.checkLimits(command);
-        returnsData |= !command.spec().hasSmallReply(command.request());
-        int firstKeyIndex = keys.size();
-        recordKeys(planner, target, command);
-        bytes += command.request().frame().readableBytes() + ENTRY_OVERHEAD_BYTES;
-        if (client.session().reserveOrEvict(0)) {
-            queued.add(QueuedCommand.of(
-                    command.request().frame().retain(),
-                    command.spec(),
-                    keys.subList(firstKeyIndex, keys.size()),
-                    command.script()));
+        node = target;
+        if (body.tryAdd(command, planner.transactions().keysOf(command.spec(), command.request()), targetDatabase)) {
             command.pending().complete(Unpooled.wrappedBuffer(QUEUED));
         }
     }
 
     private boolean isSplittable(RoutePlanner planner) {
-        return maySplit && !watching && planner.maySplitTransactions();
+        return maySplit && !watch.isActive() && planner.transactions().maySplit();
     }
 
     private void requireRoutable(RoutePlanner planner, Command command) {
-        RoutePlan plan = planner.transactionPlan(command.spec(), command.request());
+        RoutePlan plan = planner.transactions().planPart(command.spec(), command.request());
         if (plan != null) {
             plan.parts().forEach(part -> part.frame().release());
         }
@@ -332,8 +258,8 @@ public final class Transaction {
 
     /** Returns the node that owns the transaction's keys, or null if there are no keys or they have moved. */
     private @Nullable Node resolveNode(RoutePlanner planner) {
-        if (node == null && !keysMoved && !keys.isEmpty()) {
-            node = planner.transactionNode(keys);
+        if (node == null && !keysMoved && !body.keys().isEmpty()) {
+            node = planner.transactions().nodeOf(body.keys());
             keysMoved = node == null;
         }
         return node;
@@ -341,31 +267,16 @@ public final class Transaction {
 
     /** Returns the node that owns both the transaction's keys and the keys of the given command. */
     private @Nullable Node resolveCommonNode(RoutePlanner planner, Command command) {
-        if (!keys.isEmpty() && !planner.runsOnAnyNode(command.spec())) {
-            planner.requireCompatible(keys.get(0), command.spec(), command.request());
+        if (!body.keys().isEmpty()) {
+            planner.transactions().requireCompatible(body.keys().get(0), command.spec(), command.request());
         }
         Node before = resolveNode(planner);
-        return keysMoved ? null : planner.transactionNode(command.spec(), command.request(), before, keys);
-    }
-
-    private void recordKeys(RoutePlanner planner, @Nullable Node target, Command command) {
-        node = target;
-        if (planner.runsOnAnyNode(command.spec())) {
-            return;
-        }
-        List<byte[]> declared = planner.keysOf(command.spec(), command.request());
-        boolean usesUnshardedKeys = declared.isEmpty() && planner.defaultsToUnshardedNode(command.spec());
-        for (byte[] key : usesUnshardedKeys ? List.of(Sharding.unshardedKey()) : declared) {
-            if (command.spec().name().equals("publish")) {
-                channels.set(keys.size());
-            }
-            keys.add(key);
-            bytes += key.length + ENTRY_OVERHEAD_BYTES;
-        }
+        return keysMoved ? null : planner.transactions().nodeOf(command.spec(), command.request(), before, body.keys());
     }
 
     /** Returns the watch's connection, or else a new one. Throws {@link HeldException} while that is being opened. */
     private DedicatedConnection acquireDedicated(RoutePlanner planner, Node target, List<byte[]> usedKeys) {
+        DedicatedConnection watchConnection = watch.connection();
         if (watchConnection != null) {
             return watchConnection;
         }
@@ -375,12 +286,14 @@ public final class Transaction {
 
     private void exec(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
-        checkWatchConnection();
+        if (watch.isLost()) {
+            invalidateWatch();
+        }
 
         try {
             requireUsableDatabases(planner);
-            if (isSplittable(planner) && !aborted && !keys.isEmpty()) {
-                node = planner.transactionNode(keys);
+            if (isSplittable(planner) && !aborted && !body.keys().isEmpty()) {
+                node = planner.transactions().nodeOf(body.keys());
                 if (node == null) {
                     sendSplit(command, backend);
                     return;
@@ -389,13 +302,13 @@ public final class Transaction {
             Node target = aborted ? null : resolveNode(planner);
             if (aborted) {
                 command.pending().completeWithError(ABORTED_ERROR);
-            } else if (keysMoved && watching) {
+            } else if (keysMoved && watch.isActive()) {
                 command.reply(RespWriter::nullArray);
             } else if (keysMoved) {
                 command.pending().completeWithError(KEYS_SEPARATED_ERROR);
             } else if (target != null) {
                 send(target, command, backend);
-            } else if (queued.isEmpty()) {
+            } else if (body.commands().isEmpty()) {
                 command.reply(out -> out.array(0));
             } else {
                 planner.holdDuringCutover();
@@ -409,27 +322,23 @@ public final class Transaction {
 
     /** Sends each node its own transaction. Nothing is sent unless all of the nodes are reachable. */
     private void sendSplit(Command exec, Backend backend) {
-        Node first = Objects.requireNonNull(backend.planner().transactionNode(keys.subList(0, 1)));
-        SplitTransaction split = new SplitTransaction(client, backend.planner(), queued, first);
+        Node first = Objects.requireNonNull(
+                backend.planner().transactions().nodeOf(body.keys().subList(0, 1)));
+        SplitTransaction split = new SplitTransaction(client, backend.planner(), body.commands(), first);
         if (needsDedicatedConnection(backend)) {
-            connections.awaitDedicated(backend.planner(), split.nodes(), keys);
+            connections.awaitDedicated(backend.planner(), split.nodes(), body.keys());
         } else {
             connections.awaitShared(split.nodes());
         }
         submit(exec, backend, split.toParts(exec, connections::take));
     }
 
-    /** Returns a node for a transaction without keys. Messages to one channel use one node, which keeps them in order. */
+    /** Returns a node for a transaction without keys.  */
     private Node keylessNode(RoutePlanner planner) {
-        for (QueuedCommand command : queued) {
-            if (planner.defaultsToUnshardedNode(command.spec())) { // queued before the topology had an unsharded node
-                return planner.keylessNode(command.spec());
-            }
-            if (planner.runsOnAnyNode(command.spec())) {
-                Request request = command.parseRequest();
-                Node channelNode = planner.channelNode(command.spec(), request);
-                request.release();
-                return channelNode.isNone() ? planner.anyNode() : channelNode;
+        for (QueuedCommand command : body.commands()) {
+            Node preferred = planner.transactions().preferredNode(command.spec(), command::parseRequest);
+            if (preferred != null) {
+                return preferred;
             }
         }
         return connections.anyNode(planner);
@@ -440,27 +349,21 @@ public final class Transaction {
         ExecHandler handler;
         if (needsDedicatedConnection(backend)) {
             RedirectPolicy redirects = backend.redirects();
-            DedicatedConnection connection = acquireDedicated(backend.planner(), redirects.target(exec, owner), keys);
-            watchConnection = null;
+            DedicatedConnection connection =
+                    acquireDedicated(backend.planner(), redirects.target(exec, owner), body.keys());
+            watch.detachConnection();
             handler = new ExecHandler(exec, connection.node(), connection)
-                    .followRedirects(redirects, watching || !redirects.mayRetry() ? null : retryAction(exec));
+                    .followRedirects(redirects, watch.isActive() || !redirects.mayRetry() ? null : retryAction(exec));
         } else {
             connections.awaitShared(List.of(owner));
-            exec.transactionKeys(keys);
+            exec.transactionKeys(body.keys());
             handler = new ExecHandler(exec, owner, null);
         }
-        submit(exec, backend, List.of(handler.toPart(queued)));
-    }
-
-    private List<byte[]> keysWithoutChannels() {
-        return IntStream.range(0, keys.size())
-                .filter(i -> !channels.get(i))
-                .mapToObj(keys::get)
-                .toList();
+        submit(exec, backend, List.of(handler.toPart(body.commands())));
     }
 
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
-        backend.planner().onTransaction(channels.isEmpty() ? keys : keysWithoutChannels());
+        backend.planner().transactions().onSent(body.keysWithoutChannels());
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
         if (parts.get(0).connection() != null) {
@@ -471,15 +374,11 @@ public final class Transaction {
 
     /** Returns an action that restores the current transaction state and retries its EXEC. */
     private Runnable retryAction(Command exec) {
-        List<QueuedCommand> commands = queued;
-        List<byte[]> savedKeys = keys;
-        long size = bytes;
+        TransactionBody sent = body;
         return () -> {
             if (!exec.pending().isDropped()) {
                 open = true;
-                queued = commands;
-                keys = savedKeys;
-                bytes = size;
+                body = sent;
                 exec.retryWith(RespConversions.toArgument("EXEC"));
             }
         };
@@ -490,59 +389,33 @@ public final class Transaction {
      * can reuse it.
      */
     private void cancel(Command command) {
-        if (watchConnection != null) {
+        if (watch.connection() != null) {
             client.session().pauseUntilReplied();
         }
-        unpin(() -> command.reply("OK"));
+        watch.releaseConnection(() -> command.reply("OK"));
         reset();
     }
 
     /** Discards the queued commands and any watch. */
     public void reset() {
-        unpin();
+        watch.end();
         connections.close();
         open = false;
-        watching = false;
         aborted = false;
-        returnsData = false;
-        highestTargetDatabase = 0;
         keysMoved = false;
         node = null;
-        queued = new ArrayList<>();
-        channels.clear();
-        keys = new ArrayList<>();
-        bytes = 0;
-    }
-
-    private void unpin() {
-        unpin(() -> {});
-    }
-
-    /** Cancels the watch on the node and releases the connection. */
-    private void unpin(Runnable callback) {
-        DedicatedConnection connection = watchConnection;
-        watchConnection = null;
-        if (connection == null) {
-            callback.run();
-        } else {
-            connection.unwatch(callback);
-        }
+        body = new TransactionBody();
     }
 
     /** Applies the client's new RESP version to the connection that holds its watch. */
     public void switchProtocol(int protocol) {
-        if (watchConnection != null) {
-            watchConnection.switchProtocol(protocol);
-        }
+        watch.switchProtocol(protocol);
     }
 
     /** Releases all resources after the client has disconnected. */
     public void close() {
         connections.close();
-        queued = new ArrayList<>();
-        keys = new ArrayList<>();
-        if (watchConnection != null) {
-            watchConnection.abort();
-        }
+        body = new TransactionBody();
+        watch.abort();
     }
 }

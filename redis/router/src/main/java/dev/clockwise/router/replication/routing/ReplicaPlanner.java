@@ -55,7 +55,7 @@ public final class ReplicaPlanner extends RoutePlanner {
 
     /** Plans a read. {@code selector} maps a primary, and keys that must stay together, to the node that serves them. */
     RoutePlan planRead(CommandSpec spec, Request request, BiFunction<Node, List<byte[]>, Node> selector) {
-        List<byte[]> keys = keysOf(spec, request);
+        List<byte[]> keys = keys().copyAll(spec, request);
         List<Route.To> routes = routes(spec, request, KeyPolicy.Use.READ);
         if (spec.routingMode() == RoutingMode.SPLIT) {
             // Keys with the same hash tag are read from the same node, so that the read stays atomic for them.
@@ -80,7 +80,7 @@ public final class ReplicaPlanner extends RoutePlanner {
      * exists.
      */
     RoutePlan planAvoiding(CommandSpec spec, Request request, Node failed) {
-        List<byte[]> keys = keysOf(spec, request);
+        List<byte[]> keys = keys().copyAll(spec, request);
         List<Route.To> routes = routes(spec, request, KeyPolicy.Use.READ);
         for (int i = 0; i < routes.size(); i++) {
             if (routes.get(i).node().equals(failed)) {

@@ -82,7 +82,9 @@ public final class ReplicatedBackend extends StandaloneBackend {
     public boolean tryExecute(Command command) {
         if (membership.isIsolated()
                 && command.spec().isScript()
-                && planner.knownKeysOf(command.spec(), command.request()).isEmpty()) {
+                && planner.keys()
+                        .copyAllIfKnown(command.spec(), command.request())
+                        .isEmpty()) {
             planner.requireNotIsolated();
         }
         wrappedScripts.resolveScripts(command, membership);
@@ -105,7 +107,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
             return List.of();
         }
         replicator.checkBacklog();
-        List<byte[]> keys = planner.keysOf(command.spec(), command.request());
+        List<byte[]> keys = planner.keys().copyAll(command.spec(), command.request());
         WriteLimits.check(command, keys, replicator, membership);
         return keys;
     }
@@ -120,7 +122,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
             super.sendToOwner(
                     command,
                     replicaReader.selectRingNode(
-                            command, membership, owner, planner.keysOf(command.spec(), command.request())));
+                            command, membership, owner, planner.keys().copyAll(command.spec(), command.request())));
         } else {
             replicateKeys(command, keys, key -> owner);
             super.sendToOwner(command, owner);
@@ -223,7 +225,9 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     private ReplicatedScripts.Rewritten wrap(CommandSpec spec, Request request, @Nullable Script script) {
         return wrappedScripts.rewrite(
-                request, script, replicator.findFullReplica(membership, planner.keysOf(spec, request)) != null);
+                request,
+                script,
+                replicator.findFullReplica(membership, planner.keys().copyAll(spec, request)) != null);
     }
 
     @Override
@@ -247,7 +251,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     @Override
     public void sendBlocking(Command command, DedicatedConnection connection, Call call) {
         List<byte[]> keys = planner.requiresReplication(command.spec())
-                ? planner.keysOf(command.spec(), command.request())
+                ? planner.keys().copyAll(command.spec(), command.request())
                 : List.of();
         Call tracked = keys.isEmpty()
                 ? call

@@ -14,6 +14,7 @@ import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.route.HeldException;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlanner;
@@ -117,7 +118,7 @@ final class ReplicatedFlush implements Replicator.Callback {
         RoutingTable latest = command.session().loop().table();
         for (Value found : page) {
             byte[] key = ((Value.Text) found).bytes();
-            Node primary = RoutePlanner.ownerOf(table, key);
+            Node primary = KeyOwners.ownerOf(table, key);
             boolean atPrimary = Endpoint.of(primary).equals(Endpoint.of(connection.node()));
             if (latest.version() != table.version() || ReservedKeys.contains(key) || atPrimary == secondScan) {
                 continue;

@@ -18,7 +18,7 @@ import dev.clockwise.router.replication.ReplicationScript;
 import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.replication.ScriptWrapper;
 import dev.clockwise.router.route.HeldException;
-import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
@@ -215,7 +215,7 @@ public final class ReplicatedScripts {
         List<byte[]> keys = new ArrayList<>();
         for (byte[] key : written) {
             if (!ReservedKeys.contains(key)
-                    && Endpoint.of(RoutePlanner.ownerOf(table, key)).equals(Endpoint.of(node))) {
+                    && Endpoint.of(KeyOwners.ownerOf(table, key)).equals(Endpoint.of(node))) {
                 keys.add(key);
             } else {
                 warn(

@@ -1,0 +1,123 @@
+package dev.clockwise.router.route;
+
+import dev.clockwise.hash.PositionHash;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.KeyPositions;
+import dev.clockwise.wire.command.Refusal;
+import dev.clockwise.wire.command.RoutingMode;
+import dev.clockwise.wire.resp.Request;
+import io.netty.buffer.ByteBufUtil;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Finds and reads the keys of requests, and throws {@link RefusedException} for invalid or reserved ones. A key index
+ * refers to the request that was last passed to {@link #find}. Not thread-safe.
+ */
+public final class RequestKeys {
+    private final RoutingTable table;
+    private final KeyPositions positions = new KeyPositions(this::isUnshardedPattern);
+
+    /** A reusable buffer, so that typical keys need no allocation. */
+    private final byte[] scratch = new byte[4 << 10];
+
+    RequestKeys(RoutingTable table) {
+        this.table = table;
+    }
+
+    /** Returns copies of a request's keys or channels. */
+    public List<byte[]> copyAll(CommandSpec spec, Request request) {
+        find(spec, request);
+        List<byte[]> copies = new ArrayList<>(size());
+        for (int i = 0; i < size(); i++) {
+            copies.add(copy(request, i));
+        }
+        return copies;
+    }
+
+    /** Like {@link #copyAll}, but returns an empty list if the keys cannot be determined. */
+    public List<byte[]> copyAllIfKnown(CommandSpec spec, Request request) {
+        try {
+            return copyAll(spec, request);
+        } catch (RefusedException unknown) {
+            return List.of();
+        }
+    }
+
+    public void find(CommandSpec spec, Request request) {
+        int unused = spec.routingMode() == RoutingMode.CHANNEL
+                ? spec.findChannels(request, positions)
+                : spec.findKeys(request, positions);
+        String error = positions.error();
+        if (error != null) {
+            Refusal refusal = positions.refusal();
+            throw new RefusedException(refusal == null ? RouterError.asInRedis(error) : RouterError.of(refusal));
+        }
+        Databases.parseTarget(table, spec, request); // rejects a MOVE or COPY to a database beyond the count
+    }
+
+    private boolean isUnshardedPattern(byte[] key, String patternPrefix) {
+        return !table.placement().isSharded(key, 0, key.length)
+                && !table.placement().mayShard(patternPrefix);
+    }
+
+    /** Returns an array that starts with the key and is valid until the next call. Rejects reserved keys. */
+    byte[] read(Request request, int argument) {
+        int length = request.length(argument);
+        byte[] key = length <= scratch.length ? scratch : new byte[length];
+        request.frame().getBytes(request.start(argument), key, 0, length);
+        if (ReservedKeys.contains(key, length)) {
+            String name = new String(key, 0, length, StandardCharsets.US_ASCII);
+            throw new RefusedException(ErrorPrefix.ERR
+                    .error(
+                            Reason.UNSUPPORTED,
+                            "key '" + name + "' is reserved for "
+                                    + (name.equals(Fence.KEY) ? "fencing outdated routers" : "the replication state"))
+                    .withRemedy("choose another key"));
+        }
+        return key;
+    }
+
+    boolean haveSameTag(Request request) {
+        byte[] first = table.placement().affinity(copy(request, 0));
+        return IntStream.range(1, size())
+                .allMatch(i -> Arrays.equals(first, table.placement().affinity(copy(request, i))));
+    }
+
+    /** Returns the Redis Cluster slot of the current request's key at an index. */
+    public int slot(Request request, int keyIndex) {
+        int argument = argumentIndex(keyIndex);
+        return (int) PositionHash.REDIS_CLUSTER.positionAsLong(read(request, argument), 0, request.length(argument));
+    }
+
+    public boolean areInOneSlot(Request request) {
+        for (int i = 1; i < size(); i++) {
+            if (slot(request, i) != slot(request, 0)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    byte[] copy(Request request, int keyIndex) {
+        int argument = argumentIndex(keyIndex);
+        return ByteBufUtil.getBytes(request.frame(), request.start(argument), request.length(argument));
+    }
+
+    public int size() {
+        return positions.size();
+    }
+
+    int argumentIndex(int keyIndex) {
+        return positions.argumentIndex(keyIndex);
+    }
+}
