@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the message type, such as {@code message} or {@code subscribe}
  * @param name the channel or pattern, decoded as ISO-8859-1; empty if there is none
+ * @param droppedPrefix the first bytes of the original frame if it {@linkplain #isDropped was dropped}; otherwise empty
  */
-record PushMessage(String type, String name) {
+record PushMessage(String type, String name, String droppedPrefix) {
 
     private static final int MIN_TYPE_LENGTH = 7;
+
+    // Indexes into the lines of a frame, such as ">3", "$7", "message", "$4", "news".
+    private static final int TYPE_LINE = 2;
+    private static final int NAME_LENGTH_LINE = 3;
+    private static final int NAME_LINE = 4;
 
     /**
      * Parses the first two elements of a frame, or returns null if it is not a Pub/Sub push message. The payload is not
@@ -34,9 +40,11 @@ record PushMessage(String type, String name) {
         String type = frame.toString(typeStart, length, StandardCharsets.US_ASCII);
         offset = typeStart + length + 2;
         length = offset < frame.writerIndex() ? bulkLength(frame, offset) : -1;
-        return new PushMessage(
-                type,
-                length < 0 ? "" : frame.toString(lineEnd(frame, offset) + 2, length, StandardCharsets.ISO_8859_1));
+        String second =
+                length < 0 ? "" : frame.toString(lineEnd(frame, offset) + 2, length, StandardCharsets.ISO_8859_1);
+        return type.equals(RedisProtocol.DROPPED)
+                ? new PushMessage(type, "", second)
+                : new PushMessage(type, second, "");
     }
 
     /** Returns the channel that the message was published to. In a {@code pmessage}, this is the third element. */
@@ -82,22 +90,25 @@ record PushMessage(String type, String name) {
 
     /** Returns whether this confirms a subscribe or unsubscribe command. */
     boolean isConfirmation() {
-        return (isDropped() ? name.split("\r\n", 4)[2] : type).endsWith("subscribe");
+        String originalType = isDropped() ? droppedLines()[TYPE_LINE] : type;
+        return originalType.endsWith("subscribe");
     }
 
-    /**
-     * Returns whether this is a placeholder for a message that was dropped for lack of memory. In that case
-     * {@link #name} holds the first bytes of the dropped frame.
-     */
+    /** Returns whether this is a placeholder for a message that was dropped for lack of memory. */
     boolean isDropped() {
         return type.equals(RedisProtocol.DROPPED);
     }
 
     /** Returns whether the dropped message may belong to the given topic, judging by the first bytes of the message. */
     boolean matchesDropped(Topic topic) {
-        String[] lines = name.split("\r\n", 5);
-        return lines[2].equals(topic.kind().messageType())
-                && lines[3].equals("$" + topic.name().length())
-                && (lines[4].startsWith(topic.name()) || topic.name().startsWith(lines[4]));
+        String[] lines = droppedLines();
+        return lines[TYPE_LINE].equals(topic.kind().messageType())
+                && lines[NAME_LENGTH_LINE].equals("$" + topic.name().length())
+                && (lines[NAME_LINE].startsWith(topic.name()) || topic.name().startsWith(lines[NAME_LINE]));
+    }
+
+    /** The last element may end within the name, or extend beyond it. */
+    private String[] droppedLines() {
+        return droppedPrefix.split("\r\n", NAME_LINE + 1);
     }
 }
