@@ -40,10 +40,14 @@ final class RejoinDetector {
      */
     private static final long FLAP_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final class FailureHistory {
+    private enum SyncState {
+        OUT_OF_SYNC,
+        RESYNCING,
+        IN_SYNC
+    }
 
-        boolean outOfSync;
-        boolean inSync = true;
+    private static final class FailureHistory {
+        SyncState state = SyncState.OUT_OF_SYNC;
         int failures = 1;
         long changedAtNanos;
     }
@@ -86,7 +90,7 @@ final class RejoinDetector {
         for (Holder holder : membership.holders()) {
             FailureHistory history = updateHistory(holder);
             if (history != null
-                    && history.outOfSync
+                    && history.state == SyncState.OUT_OF_SYNC
                     && mayJoin
                     && publisher.canPropose(membership)
                     && probing.add(holder.server())) {
@@ -134,23 +138,21 @@ final class RejoinDetector {
 
     private @Nullable FailureHistory updateHistory(Holder holder) {
         long nowNanos = loop.nanoTime();
-        boolean outOfSync = !holder.receivesWrites();
+        SyncState state = holder.isInSync()
+                ? SyncState.IN_SYNC
+                : holder.receivesWrites() ? SyncState.RESYNCING : SyncState.OUT_OF_SYNC;
         FailureHistory history = histories.get(holder.server());
-        if (history == null && outOfSync) {
+        if (history == null && state == SyncState.OUT_OF_SYNC) {
             history = new FailureHistory();
-            history.changedAtNanos = nowNanos - FLAP_WINDOW_NANOS;
+            history.changedAtNanos = nowNanos;
             histories.put(holder.server(), history);
-        }
-        if (history != null && history.outOfSync != outOfSync) {
-            if (outOfSync) {
-                boolean flapping = !history.inSync || nowNanos - history.changedAtNanos < FLAP_WINDOW_NANOS;
+        } else if (history != null && history.state != state) {
+            if (state == SyncState.OUT_OF_SYNC) {
+                boolean flapping =
+                        history.state == SyncState.RESYNCING || nowNanos - history.changedAtNanos < FLAP_WINDOW_NANOS;
                 history.failures = flapping ? history.failures + 1 : 1;
             }
-            history.outOfSync = outOfSync;
-            history.changedAtNanos = nowNanos;
-        }
-        if (history != null && history.inSync != holder.isInSync()) {
-            history.inSync = holder.isInSync();
+            history.state = state;
             history.changedAtNanos = nowNanos;
         }
         return history;
