@@ -6,21 +6,24 @@ import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import java.util.Optional;
 
-/**
- * Aborts moves and deletes their leftover keys. The cleanup methods return the reason why keys were left behind, or
- * empty if all were deleted.
- */
+/** Aborts moves and deletes their leftover keys. */
 final class Cleanup {
     private static final int MAX_TRIES = 5;
+
+    /** The result of a cleanup. {@code problem} explains why keys were left behind. */
+    record Result(Optional<String> problem) {
+        static final Result COMPLETE = new Result(Optional.empty());
+    }
 
     private Cleanup() {}
 
     /** Aborts any move in progress, and deletes the leftovers of the last move. */
-    static Optional<String> abortAndCleanUp(MoveJob job, Revision initial, DeletionScope scope) {
+    static Result abortAndCleanUp(MoveJob job, Revision initial, DeletionScope scope) {
         Revision current = initial;
         for (int tries = 1; current.next().isPresent(); tries++) {
             try {
-                return abandon(job, current, current);
+                publishAbort(job, current);
+                return removeCopies(job, current);
             } catch (MoveException e) {
                 job.waiter().backOff(tries);
                 current = job.publisher().read();
@@ -33,25 +36,24 @@ final class Cleanup {
         return tryRemoval(job, () -> LeftoverRemover.finishPreviousCleanup(job, stable, scope));
     }
 
-    /** Aborts a move and deletes its copies. {@code last} is the last revision in which the move was in progress. */
-    static Optional<String> abandon(MoveJob job, Revision initial, Revision last) {
-        publishAbort(job, initial);
+    /** Deletes the copies of an aborted move. {@code last} is the last revision in which it was in progress. */
+    static Result removeCopies(MoveJob job, Revision last) {
         return tryRemoval(job, () -> job.waiter().runIgnoringFirstStop(() -> LeftoverRemover.removeCopies(job, last)));
     }
 
-    static void publishAbort(MoveJob job, Revision initial) {
-        if (initial.state() != Revision.State.PLAIN) {
+    static void publishAbort(MoveJob job, Revision current) {
+        if (current.state() != Revision.State.PLAIN) {
             job.stats().beginStep(Step.CANCEL);
-            job.publisher().publish(initial.then(initial.topology()));
+            job.publisher().publish(current.then(current.topology()));
         }
     }
 
-    static Optional<String> tryRemoval(MoveJob job, Runnable work) {
+    static Result tryRemoval(MoveJob job, Runnable work) {
         try {
             work.run();
-            return Optional.empty();
+            return Result.COMPLETE;
         } catch (RuntimeException e) {
-            return Optional.of(describeLeftovers(job, e));
+            return new Result(Optional.of(describeLeftovers(job, e)));
         }
     }
 

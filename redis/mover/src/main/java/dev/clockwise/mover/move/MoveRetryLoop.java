@@ -9,7 +9,6 @@ import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +25,7 @@ final class MoveRetryLoop {
     /** The cutover succeeded, but a later step failed. */
     record SwitchedWithFault(RuntimeException fault) implements Result {}
 
-    /** The move was canceled. {@code leftovers} explains why copies remain on the targets, if any do. */
-    record Cancelled(Optional<String> leftovers) implements Result {}
+    record Cancelled(Cleanup.Result cleanup) implements Result {}
 
     /** Another process has changed the topology. */
     record Superseded(String reason) implements Result {}
@@ -93,7 +91,7 @@ final class MoveRetryLoop {
             return new Cancelled(abortOwnMove(current));
         }
         if (lastFailure != null && (!lastFailure.isRetryable() || attemptsExhausted)) {
-            abortOwnMove(current).ifPresent(job.stats()::reportNotice);
+            abortOwnMove(current).problem().ifPresent(job.stats()::reportNotice);
             if (lastFailure.isRetryable()) {
                 job.stats()
                         .reportNotice(
@@ -148,18 +146,19 @@ final class MoveRetryLoop {
                 + ": when the other change is done, run clockwise audit --remove, and empty a server that is not in the topology";
     }
 
-    /** Aborts this mover's move. Returns the reason why keys were left behind, or empty if none were. */
-    private Optional<String> abortOwnMove(Revision current) {
+    /** Aborts this mover's move, and deletes its copies. */
+    private Cleanup.Result abortOwnMove(Revision current) {
         if (job.publisher().hasPublishedNothing() || job.stats().attempts() == 0) {
-            return Optional.empty();
+            return Cleanup.Result.COMPLETE;
         }
         if (!job.stats().hasModifiedServers() && !tookOver) {
             // Nothing was copied, so there is nothing to clean up.
             Cleanup.publishAbort(job, current);
-            return Optional.empty();
+            return Cleanup.Result.COMPLETE;
         }
         long last = current.next().isPresent() ? current.version() : Math.max(0, current.version() - 1);
         Revision copying = moving.isReplicated() ? job.publisher().lastPublished() : current.thenCopying(after);
-        return Cleanup.abandon(job, current, copying.withVersion(last));
+        Cleanup.publishAbort(job, current);
+        return Cleanup.removeCopies(job, copying.withVersion(last));
     }
 }

@@ -121,6 +121,7 @@ public final class Mover implements AutoCloseable {
             }
             if (current.next().filter(next -> next.equalsIgnoringEpoch(after)).isEmpty()) {
                 Cleanup.abortAndCleanUp(job, current, DeletionScope.of(before, after))
+                        .problem()
                         .ifPresent(error -> job.stats().reportNotice("cleanup of the previous move: " + error));
             }
             if (after.databases() != before.databases() && job.stats().keepsOriginals()) {
@@ -135,7 +136,7 @@ public final class Mover implements AutoCloseable {
                         ? current
                         : job.publisher().lastPublished();
                 job.publisher().publish(stable.then(after));
-                return outcome(job, Status.MOVED, Optional.empty());
+                return outcome(job, Status.MOVED, Cleanup.Result.COMPLETE);
             }
             MoveOutcome outcome = finish(job, new MoveRetryLoop(job, moving).run());
             // The cutover record is stored with the replication state, and an unfinished cleanup still needs it.
@@ -143,6 +144,7 @@ public final class Mover implements AutoCloseable {
                     outcome.status() == Status.MOVED && outcome.problem() != null && after.replicas() == 1;
             if (moving.isReplicated() && outcome.status() != Status.OVERTAKEN && !needsRecord) {
                 Cleanup.tryRemoval(job, () -> ReplicatedMove.deleteReplicationState(job, moving))
+                        .problem()
                         .ifPresent(job.stats()::reportNotice);
             }
             return outcome;
@@ -170,7 +172,7 @@ public final class Mover implements AutoCloseable {
         MoveJob job = MoveJob.of(source, environment, options, waiter);
         try {
             new Recovery(job).run(accepted);
-            return outcome(job, Status.MOVED, Optional.empty());
+            return outcome(job, Status.MOVED, Cleanup.Result.COMPLETE);
         } catch (MoveException e) {
             return outcome(job, Status.FAILED, e.getMessage() + "; run clockwise recover again");
         }
@@ -236,7 +238,7 @@ public final class Mover implements AutoCloseable {
         } else if (result instanceof MoveRetryLoop.SwitchedWithFault switched) {
             return outcome(job, Status.MOVED, Cleanup.describeLeftovers(job, switched.fault()));
         } else if (result instanceof MoveRetryLoop.Cancelled cancelled) {
-            return outcome(job, Status.CANCELLED, cancelled.leftovers());
+            return outcome(job, Status.CANCELLED, cancelled.cleanup());
         } else if (result instanceof MoveRetryLoop.Superseded superseded) {
             return outcome(job, Status.OVERTAKEN, superseded.reason());
         }
@@ -246,12 +248,12 @@ public final class Mover implements AutoCloseable {
                 ((MoveRetryLoop.Failed) result).failure().getMessage() + "; no key has changed its owner");
     }
 
-    private MoveOutcome outcome(MoveJob job, Status status, Optional<String> error) {
-        return job.stats().outcome(status, error.orElse(null), source.current());
+    private MoveOutcome outcome(MoveJob job, Status status, Cleanup.Result cleanup) {
+        return job.stats().outcome(status, cleanup.problem().orElse(null), source.current());
     }
 
     private MoveOutcome outcome(MoveJob job, Status status, String error) {
-        return outcome(job, status, Optional.of(error));
+        return job.stats().outcome(status, error, source.current());
     }
 
     @Override
