@@ -125,12 +125,14 @@ public final class OwnerFileReader {
     private String parseOwner(String verbatim, String stripped) {
         String list = unquoted(stripped);
         int comma = list.indexOf(',');
+        if (comma < 0 && Whitespace.isPadded(verbatim) && isNodeId.test(verbatim)) {
+            return verbatim; // the padding is part of the id
+        }
         byte[] field =
                 Whitespace.strip(comma > 0 ? list.substring(0, comma) : list).getBytes(UTF_8);
         String first = new String(TsvEscaping.unescape(field, 0, field.length), UTF_8);
-        boolean useVerbatim =
-                isNodeId.test(verbatim) && (!isNodeId.test(first) || (comma < 0 && Whitespace.isPadded(verbatim)));
-        return useVerbatim || first.isEmpty() ? verbatim : first;
+        boolean isUnescapedId = isNodeId.test(verbatim) && !isNodeId.test(first);
+        return isUnescapedId || first.isEmpty() ? verbatim : first;
     }
 
     private static boolean isQuoted(String field) {
