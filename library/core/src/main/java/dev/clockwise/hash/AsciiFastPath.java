@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 /**
  * Encodes ASCII strings with one bulk copy, without allocating. Thread-safe.
  *
- * <p>The copy is valid only for Latin-1 text, and {@code String} does not reveal whether it holds that. HotSpot removes
- * the loop that checks it, provided that the loop's accessor has only ever seen Latin-1 strings. Otherwise, the loop is
- * slower than the general encoder in {@link Utf8}. This class therefore uses {@code codePointBefore}, which other code
- * rarely calls, and disables itself at the first non-ASCII key. Only the speed depends on this, never the result.
+ * <p>The copy is valid only for Latin-1 text, so a loop first checks each character. HotSpot optimizes that loop away
+ * as long as no code in the JVM has called {@code codePointBefore} on a string outside Latin-1. After such a call, the
+ * loop makes this class slower than {@link Utf8}, so it disables itself at the first non-ASCII key. Only the speed
+ * depends on this, never the result.
  */
 final class AsciiFastPath {
 
@@ -45,6 +45,7 @@ final class AsciiFastPath {
     static boolean copy(String text, ByteBuffer target) {
         int length = text.length();
         for (int end = 1; end <= length; end++) {
+            // Not charAt: all callers share a method's JIT profile, and codePointBefore has few other callers.
             if (text.codePointBefore(end) > 0xff) {
                 return false;
             }

@@ -21,9 +21,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * One database of a server connection. It stops sending once the copy is {@linkplain AbortSignal aborted}.
  *
- * <p>The databases of a copy share a connection, because one may get its first key when the server's fence no longer
- * admits new connections. A failed SELECT aborts the copy. The commands behind it affect only copies, which the next
- * attempt or the cancellation deletes.
+ * <p>All databases share one connection and switch with SELECT. Connecting per database on demand would not work: a
+ * client may write the first key of a database late in the move, when the server's fence (the minimum topology version
+ * that it accepts) already rejects the mover's new connections.
+ *
+ * <p>A failed SELECT aborts the copy. Commands already pipelined after it run in the wrong database, but modify only
+ * copied keys, which the next attempt or the cancellation deletes.
  */
 public final class CopyConnection implements NodeClient {
     private static final long KEEPALIVE_INTERVAL_NANOS = 500_000_000;
