@@ -70,6 +70,8 @@ class DifferenceTest {
     void measuresEffectOfUsingTwelveDigestBytes() {
         Topology fullDigestRing = of(ketama(), EIGHT_SERVERS);
         Topology partialDigestRing = of(ketama().withPointsPerLabel(3).withPoints(120), EIGHT_SERVERS);
+        // One point in four is removed, and the next point belongs to another server 7 times in 8, so the expected
+        // share is 1/4 * 7/8 = 0.219. The bounds pin the result for these servers and keys, which rounds to 0.218.
         assertThat(differingShare(fullDigestRing, partialDigestRing)).isBetween(0.2175, 0.2185);
         Cause cause = cause(fullDigestRing, partialDigestRing);
         assertThat(cause.change().aspect()).isEqualTo(Aspect.DIGEST_BYTES);

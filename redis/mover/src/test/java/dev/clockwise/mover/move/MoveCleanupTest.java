@@ -51,6 +51,11 @@ class MoveCleanupTest extends MoveFixture {
         call(c, "CONFIG SET maxmemory 1gb");
     }
 
+    /** A move records its claim to a target in the script cache, which is not subject to eviction. */
+    private void deleteClaimOfTheTarget() {
+        call(c, "SCRIPT FLUSH");
+    }
+
     @Test
     void claimReplacesAnEvictedFenceUntilTheCleanup() {
         crashMoveAt(Step.COMPARE, threeNodes);
@@ -73,7 +78,7 @@ class MoveCleanupTest extends MoveFixture {
     void cancelKeepsAndReportsCopiesWithoutAFenceOrAClaim() {
         crashMoveAt(Step.COMPARE, threeNodes);
         evictAllKeysOfTheTarget();
-        call(c, "SCRIPT FLUSH");
+        deleteClaimOfTheTarget();
         call(c, "SET " + unusedMovingKey(a, c) + " unproven");
         MoveOutcome outcome = run(source, Mover::cancel);
         assertThat(outcome.notes()).anyMatch(note -> note.contains("evicted its fence") && note.contains("FLUSHALL"));
@@ -336,8 +341,12 @@ class MoveCleanupTest extends MoveFixture {
         assertServes(twoNodes);
     }
 
+    /**
+     * The draft lists a third node that never received its keys, so the targets hold the originals. The canceled move
+     * is in the history, but it copied nothing, so those keys cannot be its leftovers.
+     */
     @Test
-    void moveThatModifiedNoServerDoesNotExcuseConflictingKeys() throws IOException {
+    void preflightStillReportsOnlyCopiesAfterAMoveIsCanceledBeforeCopying() throws IOException {
         source.close();
         source = TopologySource.open(Files.writeString(
                 fleet.folder().resolve("draft.yaml"), TopologyDocument.write(threeNodes, DocumentFormat.YAML)));

@@ -126,7 +126,13 @@ class ClusterDiscoveryTest {
         signal("STOP", cluster.primaries().subList(1, 3));
         LocalRedis foreignServer = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(foreignServer);
-        until(() -> client.call("SET b 1").matches("(?s)\\+OK.*|.*not a member of this cluster.*"));
+        // Retry until the router has reached the server. A wrongly accepted write then fails the assertion below.
+        until(() -> {
+            String reply = client.call("SET b 1");
+            boolean serverRejected = reply.contains("not a member of this cluster");
+            boolean writeAccepted = reply.startsWith("+OK");
+            return serverRejected || writeAccepted;
+        });
         assertThat(ask(foreignServer, "DBSIZE")).isEqualTo(":0\r\n");
     }
 
