@@ -2,7 +2,7 @@ package dev.clockwise.cli.compare;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.compare.Advice.Thresholds;
+import dev.clockwise.cli.compare.Recommendation.Thresholds;
 import dev.clockwise.cli.keys.KeyReader;
 import dev.clockwise.cli.keys.KeySource;
 import dev.clockwise.cli.keys.RawOption;

@@ -98,7 +98,7 @@ final class CompareJson {
         json.number("heirs", removal.movement().partners());
     }
 
-    private void writeAdvice(Advice advice) {
+    private void writeAdvice(Recommendation advice) {
         json.object("advice", () -> {
             json.text("placement", advice.choice().candidate().name())
                     .bool("keep", advice.keepsCurrent())

@@ -23,7 +23,7 @@ record CompareReport(
         List<Skipped> skipped,
         @Nullable Long keys,
         double maxRatio,
-        Advice advice) {
+        Recommendation advice) {
 
     /** A placement that could not be evaluated, with the reason. */
     record Skipped(Candidate candidate, String reason) {}

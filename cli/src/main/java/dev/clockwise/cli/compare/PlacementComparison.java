@@ -2,8 +2,8 @@ package dev.clockwise.cli.compare;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.compare.Advice.Thresholds;
 import dev.clockwise.cli.compare.CompareReport.Skipped;
+import dev.clockwise.cli.compare.Recommendation.Thresholds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -106,7 +106,7 @@ final class PlacementComparison {
     }
 
     CompareReport report(String name, long epoch, Thresholds thresholds) {
-        Advice advice = Advice.of(this, thresholds);
+        Recommendation advice = Recommendation.of(this, thresholds);
         return new CompareReport(
                 name, epoch, scenario, rows(), skipped, withKeys ? keyCount : null, thresholds.maxRatio(), advice);
     }

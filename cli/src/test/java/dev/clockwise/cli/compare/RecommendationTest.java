@@ -9,7 +9,7 @@ import dev.clockwise.PlacementRule;
 import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
-import dev.clockwise.cli.compare.Advice.Thresholds;
+import dev.clockwise.cli.compare.Recommendation.Thresholds;
 import dev.clockwise.hash.DigestCut;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.hash.PositionHash;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("cpu-bound")
 @Tag("long")
-class AdviceTest {
+class RecommendationTest {
 
     private static Topology topologyOf(PlacementRule rule, int count) {
         return Topology.of(
@@ -55,32 +55,33 @@ class AdviceTest {
                 .orElseThrow();
     }
 
-    private static Advice advice(PlacementComparison comparison, Thresholds limits) {
-        return Advice.of(comparison, limits);
+    private static Recommendation advice(PlacementComparison comparison, Thresholds limits) {
+        return Recommendation.of(comparison, limits);
     }
 
     @Test
     void keepsCurrentPlacementUpToTheThreshold() {
         PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 5));
         double currentMaxOverMean = row(comparison, "ring of 160 points").maxOverMean();
-        Advice adviceToKeep = advice(comparison, Thresholds.DEFAULT.withMaxRatio(currentMaxOverMean));
+        Recommendation adviceToKeep = advice(comparison, Thresholds.DEFAULT.withMaxRatio(currentMaxOverMean));
         assertThat(adviceToKeep.keepsCurrent()).isTrue();
         assertThat(adviceToKeep.migrationShare()).isNull();
         assertThat(adviceToKeep.describe()).startsWith("keep ring of 160 points: max/mean is 1.");
-        Advice adviceToChange = advice(comparison, Thresholds.DEFAULT.withMaxRatio(Math.nextDown(currentMaxOverMean)));
+        Recommendation adviceToChange =
+                advice(comparison, Thresholds.DEFAULT.withMaxRatio(Math.nextDown(currentMaxOverMean)));
         assertThat(adviceToChange.keepsCurrent()).isFalse();
     }
 
     @Test
     void recommendsRendezvousForFewNodes() {
         PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 5));
-        Advice adviceWithinNodeLimit = advice(comparison, new Thresholds(1.02, 0.1, 5, 0.1));
+        Recommendation adviceWithinNodeLimit = advice(comparison, new Thresholds(1.02, 0.1, 5, 0.1));
         assertThat(adviceWithinNodeLimit.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
         assertThat(adviceWithinNodeLimit.reason())
                 .contains(
                         "fast enough with 5 nodes (the recommended maximum is 5)",
                         "1.000 (expected), while ring of 160 points has 1.");
-        Advice adviceAboveNodeLimit = advice(comparison, new Thresholds(1.02, 0.1, 4, 0.1));
+        Recommendation adviceAboveNodeLimit = advice(comparison, new Thresholds(1.02, 0.1, 4, 0.1));
         assertThat(adviceAboveNodeLimit.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
         assertThat(adviceAboveNodeLimit.reason()).contains("needs no stored map");
     }
@@ -88,7 +89,7 @@ class AdviceTest {
     @Test
     void reportsKeysMovedBySwitching() {
         PlacementComparison comparison = compare(topologyOf(RingRule.NATIVE, 5));
-        Advice slots = advice(comparison, new Thresholds(1.02, 0.1, 0, 0.1));
+        Recommendation slots = advice(comparison, new Thresholds(1.02, 0.1, 0, 0.1));
         Movement change = Movement.between(
                 comparison.placement(row(comparison, "ring of 160 points")), comparison.placement(slots.choice()));
         assertThat(slots.migrationShare()).isEqualTo(change.moved());
@@ -99,7 +100,7 @@ class AdviceTest {
 
     @Test
     void replacesPlacementWithNeedlessMovement() {
-        Advice advice = advice(compare(topologyOf(ModuloRule.NATIVE, 4)), Thresholds.DEFAULT);
+        Recommendation advice = advice(compare(topologyOf(ModuloRule.NATIVE, 4)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(RendezvousRule.NATIVE);
         // A fifth node should move 20 % of the keys. Modulo moves 80 %, so the excess is three times the ideal.
         assertThat(advice.reason()).contains("modulo has needless movement of 300.0 % of the ideal movement");
@@ -112,13 +113,14 @@ class AdviceTest {
         assertThat(row(comparison, "slots 2^18").maxOverMean()).isGreaterThan(1.025);
         assertThat(cappedRow.needlessRatio()).isPositive();
         double maxRatio = cappedRow.maxOverMean();
-        Advice advice = advice(comparison, new Thresholds(maxRatio, 0.1, 16, cappedRow.needlessRatio()));
+        Recommendation advice = advice(comparison, new Thresholds(maxRatio, 0.1, 16, cappedRow.needlessRatio()));
         assertThat(advice.choice()).isEqualTo(cappedRow);
         assertThat(advice.reason()).contains("no stateless placement with minimal movement", "(slots 2^18 has 1.");
-        Advice strictAdvice = advice(comparison, new Thresholds(maxRatio, 0.1, 16, cappedRow.needlessRatio() / 2));
+        Recommendation strictAdvice =
+                advice(comparison, new Thresholds(maxRatio, 0.1, 16, cappedRow.needlessRatio() / 2));
         assertThat(strictAdvice.choice().candidate().isPlanned()).isTrue();
         assertThat(strictAdvice.reason()).contains("(slots 2^18 has 1.", "stores its map in the topology document");
-        Advice fallbackAdvice = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
+        Recommendation fallbackAdvice = advice(comparison, new Thresholds(0.9, 0.1, 16, 0.1));
         // Three rows are more even. Rendezvous is too slow here, and jump and jumpback move keys needlessly.
         assertThat(fallbackAdvice.choice()).isEqualTo(comparison.rows().get(3));
         assertThat(fallbackAdvice.reason()).contains("none is within 0.9");
@@ -139,7 +141,7 @@ class AdviceTest {
         assertThat(advice(comparison, new Thresholds(maxRatio, failureMargin, 16, 0.1))
                         .keepsCurrent())
                 .isTrue();
-        Advice adviceToChange = advice(comparison, new Thresholds(maxRatio, failureMargin - 0.001, 16, 0.1));
+        Recommendation adviceToChange = advice(comparison, new Thresholds(maxRatio, failureMargin - 0.001, 16, 0.1));
         assertThat(adviceToChange.keepsCurrent()).isFalse();
         assertThat(adviceToChange.reason()).contains("ring of 160 points has 1.", " after a node failure");
     }
@@ -152,14 +154,14 @@ class AdviceTest {
         List<Node> nodes = List.of(
                 Node.of("a").withPoints(List.of(new Position(0, 0))),
                 Node.of("b").withPoints(List.of(new Position(0, 1L << 31))));
-        Advice advice = advice(compare(Topology.of(explicitPointsRule, nodes)), Thresholds.DEFAULT);
+        Recommendation advice = advice(compare(Topology.of(explicitPointsRule, nodes)), Thresholds.DEFAULT);
         assertThat(advice.keepsCurrent()).isFalse();
         assertThat(advice.reason()).contains("cannot add a node as configured");
     }
 
     @Test
     void rendezvousIsNotForManyNodes() {
-        Advice advice = advice(compare(topologyOf(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
+        Recommendation advice = advice(compare(topologyOf(RendezvousRule.NATIVE, 20)), Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().rule()).isEqualTo(SlotsRule.NATIVE);
         assertThat(advice.reason()).contains("rendezvous scores all 20 nodes");
         assertThat(advice(compare(topologyOf(RendezvousRule.NATIVE, 16)), Thresholds.DEFAULT)
@@ -182,7 +184,7 @@ class AdviceTest {
                 .endsWith("; 3 copies of a key share 2 zones");
     }
 
-    private static Advice adviceForIds(String... ids) {
+    private static Recommendation adviceForIds(String... ids) {
         Topology topology =
                 Topology.of(ModuloRule.NATIVE, Arrays.stream(ids).map(Node::of).toList());
         return advice(compare(topology), Thresholds.DEFAULT);
@@ -190,7 +192,7 @@ class AdviceTest {
 
     @Test
     void recommendsJumpBackForEqualNumberedShards() {
-        Advice advice = adviceForIds("shard-1", "shard-2", "shard-3");
+        Recommendation advice = adviceForIds("shard-1", "shard-2", "shard-3");
         assertThat(advice.choice().type()).isEqualTo("jumpback");
         assertThat(advice.reason()).startsWith("the nodes are numbered shards of equal weight");
         assertThat(adviceForIds("bucket0", "bucket2", "bucket1").choice().type())
@@ -225,7 +227,7 @@ class AdviceTest {
                                         .mapToObj(Position::of)
                                         .toList())));
         PlacementComparison comparison = compare(unevenTopology);
-        Advice advice = advice(comparison, Thresholds.DEFAULT);
+        Recommendation advice = advice(comparison, Thresholds.DEFAULT);
         assertThat(advice.choice().candidate().name()).isEqualTo("slot-table 600 replanned");
         assertThat(advice.reason()).contains("while slot-table 600 has 1.400", "the placement type stays the same");
         Topology replannedTopology =
@@ -248,7 +250,7 @@ class AdviceTest {
 
     @Test
     void oneNodeNeedsNoAdvice() {
-        Advice advice = advice(compare(topologyOf(ModuloRule.NATIVE, 1)), Thresholds.DEFAULT);
+        Recommendation advice = advice(compare(topologyOf(ModuloRule.NATIVE, 1)), Thresholds.DEFAULT);
         assertThat(advice.describe()).isEqualTo("keep modulo: one node owns every key");
     }
 }

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param migrationShare the share of keys that switching to it would move; null if it is already in use or the share is
  *     unknown
  */
-record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShare) {
+record Recommendation(
+        ComparisonRow choice, String reason, @Nullable Share migrationShare) {
 
     /**
      * The limits that a recommended placement should meet.
@@ -94,7 +95,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
     }
 
     /** Chooses a placement from a comparison, which must not be empty. */
-    static Advice of(PlacementComparison comparison, Thresholds thresholds) {
+    static Recommendation of(PlacementComparison comparison, Thresholds thresholds) {
         Evaluator evaluator = new Evaluator(comparison, thresholds);
         List<ComparisonRow> rows = comparison.byPreference();
         for (Criterion criterion : CRITERIA) {
@@ -103,7 +104,7 @@ record Advice(ComparisonRow choice, String reason, @Nullable Share migrationShar
                     .findFirst();
             if (row.isPresent()) {
                 ComparisonRow choice = row.get();
-                return new Advice(
+                return new Recommendation(
                         choice,
                         criterion.explanation.apply(evaluator, choice)
                                 + evaluator.describeCopies(choice)
