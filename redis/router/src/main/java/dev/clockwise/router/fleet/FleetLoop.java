@@ -26,39 +26,27 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The node connections and routing table of one event loop. All clients of the loop share one connection per node,
- * database and RESP version, so a command never changes threads. Confined to that event loop.
+ * One event loop's view of the fleet: the routing table that it has adopted, and the services that its clients share.
+ * Confined to that event loop.
  *
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
 public final class FleetLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
     private static final long PREPARE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** The number of shared connections outside database 0 at which a new one replaces an idle one. */
-    private static final int MAX_DATABASE_CONNECTIONS = 1024;
 
     private final Environment environment;
     private final EventLoop loop;
@@ -69,13 +57,7 @@ public final class FleetLoop {
     private final ConnectionPolicies policies;
     private final boolean isControlLoop;
     private final List<TableWatcher> watchers = new CopyOnWriteArrayList<>();
-    private final ConnectionPool pool;
-    private final Set<NodeConnection> exclusiveConnections = new LinkedHashSet<>();
-
-    private final Map<Endpoint, SharedConnections> sharedByEndpoint = new LinkedHashMap<>();
-
-    /** The values of {@link #sharedByEndpoint}, keyed by node identity for allocation-free lookup. */
-    private final IdentityHashMap<Node, SharedConnections> sharedByNode = new IdentityHashMap<>();
+    private final ConnectionRegistry connections;
 
     private RoutingTable table;
 
@@ -83,7 +65,6 @@ public final class FleetLoop {
     private final List<RoutingTable> pendingTables = new ArrayList<>();
 
     private int roundRobinIndex;
-    private boolean sweepScheduled;
     private boolean closed;
 
     /** Revalidates queued commands after a routing table change. */
@@ -114,7 +95,7 @@ public final class FleetLoop {
         this.isControlLoop = isControlLoop;
 
         this.table = state.table();
-        this.pool = new ConnectionPool(this, environment.descriptors());
+        this.connections = new ConnectionRegistry(this, dialer, environment.descriptors(), new HealthObserver());
     }
 
     /** Returns the current table, first {@linkplain #adoptLatestTable adopting} it if it is new. Call this once per command. */
@@ -139,11 +120,12 @@ public final class FleetLoop {
             pendingTables.add(next);
         }
         Set<RedisProtocol> inUse = new LinkedHashSet<>(List.of(RedisProtocol.RESP2));
-        allShared().forEach(connection -> inUse.add(connection.protocol()));
+        connections.allShared().forEach(connection -> inUse.add(connection.protocol()));
         List<CompletableFuture<Void>> steps = new ArrayList<>();
         for (Node node : next.activeOrJoining()) {
             if (!table.isActive(node) && isKnown(Endpoint.of(node))) {
-                inUse.forEach(protocol -> steps.add(connectionTo(node, protocol).connectNow()));
+                inUse.forEach(
+                        protocol -> steps.add(connections.shared(node, protocol).connectNow()));
             }
         }
         watchers.forEach(watcher -> steps.add(watcher.prepare(next)));
@@ -167,45 +149,16 @@ public final class FleetLoop {
     }
 
     private void updateConnections() {
-        List.copyOf(sharedByEndpoint.values())
-                .forEach(shared ->
-                        shared.closeOutsideDatabaseZero(connection -> !table.hasDatabase(connection.database())));
-        List<NodeConnection> before = allShared();
+        connections.closeRemovedDatabases();
+        List<NodeConnection> before = connections.allShared();
         policies.onTopologyChange(this);
         pendingTables.removeIf(next -> !next.isNewerThan(table));
-        sharedByEndpoint.keySet().removeIf(endpoint -> !isKnown(endpoint));
-        sharedByNode.clear();
         dialer.meters()
                 .keep(Stream.concat(Stream.of(table), pendingTables.stream())
                         .flatMap(item -> Stream.concat(item.topology().nodes().stream(), item.joining().stream()))
                         .map(Node::id)
                         .collect(Collectors.toSet()));
-        for (NodeConnection connection : before) {
-            if (!sharedByEndpoint.containsKey(Endpoint.of(connection.node()))) {
-                connection.close();
-            } else if (connection.isDown()) {
-                // The new version may satisfy the node's fence (the minimum topology version that it accepts).
-                CompletableFuture<?> unused = connection.connectNow();
-            } else {
-                connection.announceVersion();
-            }
-        }
-        pool.announceVersion();
-    }
-
-    /** Disconnects the matching connections to a node. Shared connections reconnect. */
-    void disconnect(Node node, String reason, Predicate<NodeConnection> filter) {
-        disconnect(
-                reason,
-                connection -> Endpoint.of(connection.node()).equals(Endpoint.of(node)) && filter.test(connection));
-    }
-
-    /** Disconnects the matching connections. Shared connections reconnect. */
-    public void disconnect(String reason, Predicate<NodeConnection> filter) {
-        Stream.concat(allShared().stream(), exclusiveConnections.stream())
-                .filter(filter)
-                .toList()
-                .forEach(item -> item.drop(reason));
+        connections.onTopologyChange(before, this::isKnown);
     }
 
     private boolean isKnown(Endpoint endpoint) {
@@ -213,69 +166,54 @@ public final class FleetLoop {
     }
 
     void connectAll() {
-        table().activeOrJoining().forEach(node -> connectionTo(node).connect());
+        table().activeOrJoining().forEach(node -> connections.shared(node).connect());
     }
 
-    /** Returns the shared connection to a node for the router's internal commands. */
+    public ConnectionRegistry connections() {
+        return connections;
+    }
+
     public NodeConnection connectionTo(Node node) {
-        return connectionTo(node, RedisProtocol.RESP2);
+        return connections.shared(node);
     }
 
-    /** Returns the shared connection to a node's database 0 for the given protocol. */
     public NodeConnection connectionTo(Node node, RedisProtocol protocol) {
-        return connectionTo(node, protocol, 0);
+        return connections.shared(node, protocol);
     }
 
-    /** Returns a shared connection. Outside database 0, it may be closed once it is idle, so do not keep it. */
     public NodeConnection connectionTo(Node node, RedisProtocol protocol, int database) {
-        SharedConnections connections = sharedByNode.get(node);
-        if (connections == null) {
-            connections = sharedByEndpoint.computeIfAbsent(Endpoint.of(node), unused -> new SharedConnections());
-            sharedByNode.put(node, connections);
-        }
-        NodeConnection connection = connections.find(protocol, database);
-        if (connection == null) {
-            connection = newShared(node, protocol, database);
-            connections.add(connection);
-        }
-        return connection;
+        return connections.shared(node, protocol, database);
     }
 
-    private NodeConnection newShared(Node node, RedisProtocol protocol, int database) {
-        if (database == 0) {
-            return NodeConnection.shared(node, protocol, dialer, versionsIn(0), new SharedConnectionObserver());
-        }
-        List<NodeConnection> existing = outsideDatabaseZero();
-        existing.stream()
-                .filter(connection -> connection.pendingCount() == 0 && (connection.isReady() || connection.isDown()))
-                .limit(Math.max(0, existing.size() + 1 - MAX_DATABASE_CONNECTIONS))
-                .forEach(idle -> sharedWith(idle.node()).closeOutsideDatabaseZero(idle::equals));
-        scheduleSweep();
-        return NodeConnection.shared(node, protocol, dialer, versionsIn(database), new DatabaseObserver(database))
-                .inDatabase(database)
-                .forClient();
+    public NodeConnection openExclusive(Node node, RedisProtocol protocol) {
+        return connections.openExclusive(node, protocol);
     }
 
-    private List<NodeConnection> outsideDatabaseZero() {
-        return allShared().stream()
-                .filter(connection -> connection.database() != 0)
-                .toList();
+    public NodeConnection openExclusive(Node node, RedisProtocol protocol, int database) {
+        return connections.openExclusive(node, protocol, database);
     }
 
-    private void scheduleSweep() {
-        if (!sweepScheduled) {
-            sweepScheduled = true;
-            schedule(SWEEP_INTERVAL_NANOS, () -> {
-                sweepScheduled = false;
-                List.copyOf(sharedByEndpoint.values()).forEach(SharedConnections::closeUnused);
-                if (!outsideDatabaseZero().isEmpty()) {
-                    scheduleSweep();
-                }
-            });
-        }
+    public ConnectionPool pool() {
+        return connections.pool();
     }
 
-    private RoutingVersions versionsIn(int database) {
+    public List<NodeConnection> sharedConnections(Node node) {
+        return connections.existingShared(node);
+    }
+
+    public CompletableFuture<Void> connectNow(Node node) {
+        return connections.connectNow(node);
+    }
+
+    public void disconnect(String reason, Predicate<NodeConnection> filter) {
+        connections.disconnect(reason, filter);
+    }
+
+    public void disconnect(Node node, String reason, Predicate<NodeConnection> filter) {
+        connections.disconnect(node, reason, filter);
+    }
+
+    RoutingVersions versionsIn(int database) {
         return new RoutingVersions() {
             @Override
             public long current(Node node) {
@@ -307,63 +245,12 @@ public final class FleetLoop {
         return table.version();
     }
 
-    /** Opens an exclusive connection, which the caller must close. It does not reconnect. */
-    public NodeConnection openExclusive(Node node, RedisProtocol protocol) {
-        return openExclusive(node, protocol, 0);
-    }
-
-    NodeConnection openExclusive(Node node, RedisProtocol protocol, int database) {
-        NodeConnection created = NodeConnection.exclusive(node, protocol, dialer, versionsIn(database), broken -> {
-            if (sharedByEndpoint.containsKey(Endpoint.of(node))) {
-                connectionTo(node).kill(broken);
-            }
-        });
-        exclusiveConnections.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
-        exclusiveConnections.add(created);
-        return created.inDatabase(database);
-    }
-
     /**
      * Sets the validator that decides whether a queued command may still be sent after its node has started to require
      * a newer topology version. Thread-safe.
      */
     public void setRouteValidator(RouteValidator validator) {
         routeValidator = validator;
-    }
-
-    /** Returns the pool of exclusive connections. */
-    public ConnectionPool pool() {
-        return pool;
-    }
-
-    /** Returns the existing shared connections to a node's database 0. */
-    public List<NodeConnection> sharedConnections(Node node) {
-        return sharedWith(node).stream()
-                .filter(connection -> connection.database() == 0)
-                .toList();
-    }
-
-    private SharedConnections sharedWith(Node node) {
-        return Objects.requireNonNullElseGet(sharedByEndpoint.get(Endpoint.of(node)), SharedConnections::new);
-    }
-
-    /**
-     * Retries a node's shared connections without waiting for their reconnect delays. The future completes when each is
-     * connected, or has failed an attempt that started after this call. Thread-safe.
-     */
-    public CompletableFuture<Void> connectNow(Node node) {
-        Function<Object, CompletableFuture<Void>> attempt = unused -> Futures.allOf(
-                sharedConnections(node).stream().map(NodeConnection::connectNow).toList());
-        // The first call may only join an earlier attempt.
-        return CompletableFuture.completedFuture(node)
-                .thenComposeAsync(attempt, loop)
-                .thenComposeAsync(attempt, loop);
-    }
-
-    private List<NodeConnection> allShared() {
-        return sharedByEndpoint.values().stream()
-                .flatMap(SharedConnections::stream)
-                .toList();
     }
 
     /** Returns the status of a node's Sentinels. Thread-safe. */
@@ -399,7 +286,7 @@ public final class FleetLoop {
 
     /** Returns the status of each shared connection. */
     public List<ConnectionStatus> connectionStatuses() {
-        return allShared().stream().map(NodeConnection::status).toList();
+        return connections.allShared().stream().map(NodeConnection::status).toList();
     }
 
     /** Returns the event loop's monotonic time, which is virtual in simulations. */
@@ -464,7 +351,7 @@ public final class FleetLoop {
         List<Node> active = table.serving();
         for (int i = 0; i < active.size(); i++) {
             Node node = active.get(Math.floorMod(roundRobinIndex++, active.size()));
-            if (!table.isOut(node) && !connectionTo(node).isDown()) {
+            if (!table.isOut(node) && !connections.shared(node).isDown()) {
                 return node;
             }
         }
@@ -482,47 +369,14 @@ public final class FleetLoop {
 
     void close() {
         closed = true;
-        allShared().forEach(NodeConnection::abort);
-        sharedByEndpoint.clear();
-        sharedByNode.clear();
-        List.copyOf(exclusiveConnections).forEach(NodeConnection::abort);
-        exclusiveConnections.clear();
+        connections.close();
     }
 
-    /** Observes a connection outside database 0. Its failures do not affect the node's health. */
-    private final class DatabaseObserver implements NodeObserver {
-        private final int database;
-        private @Nullable DisconnectReason logged;
-
-        DatabaseObserver(int database) {
-            this.database = database;
-        }
-
+    /** Observes the shared connections to database 0, which determine a node's health. */
+    private final class HealthObserver implements NodeObserver {
         @Override
         public void onConnected(Node node) {
-            logged = null;
-        }
-
-        @Override
-        public void onReadOnly(Node node) {
-            policies.policyFor(node).onReadOnly(FleetLoop.this, node);
-        }
-
-        @Override
-        public void onConnectFailed(Node node, DisconnectReason reason) {
-            if (!reason.equals(logged) && sharedConnections(node).stream().anyMatch(NodeConnection::isReady)) {
-                logged = reason;
-                LOG.warn("commands for database {} of node {} fail: {}", database, node.quotedId(), reason.text());
-            }
-        }
-    }
-
-    private final class SharedConnectionObserver implements NodeObserver {
-        @Override
-        public void onConnected(Node node) {
-            sharedWith(node)
-                    .closeOutsideDatabaseZero(
-                            NodeConnection::isDown); // so that no other database waits for its reconnect delay
+            connections.closeFailedOutsideDatabaseZero(node);
             state.onConnected(node, FleetLoop.this, isControlLoop);
             watchers.forEach(watcher -> watcher.onConnected(node));
         }

@@ -11,11 +11,11 @@
  * <p>The other types are internal. These are here because released signatures name them:
  *
  * <ul>
- *   <li>{@code Fleet} names {@code FleetLoop} (the connections of one event loop), {@code IdentityGuard},
+ *   <li>{@code Fleet} names {@code FleetLoop} (one event loop's view of the fleet), {@code IdentityGuard},
  *       {@code Readmission} and {@code ClusterFeed}.
  *   <li>{@code RoutingTable} names {@code Membership} and {@code SharedServers}.
- *   <li>{@code FleetLoop} and {@code ClusterFeed} in turn name {@code ConnectionPool}, {@code TableWatcher} and
- *       {@code ConnectionPolicy}.
+ *   <li>{@code FleetLoop} and {@code ClusterFeed} in turn name {@code ConnectionRegistry}, {@code ConnectionPool},
+ *       {@code TableWatcher} and {@code ConnectionPolicy}.
  * </ul>
  *
  * <p>The rest both use and are used by the types above, so a separate package would form a cycle with this one. All are
