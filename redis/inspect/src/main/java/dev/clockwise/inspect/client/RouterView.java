@@ -27,7 +27,8 @@ public final class RouterView {
         this.loop = fleet.controlLoop();
         this.clientFactory = new NodeClientFactory(
                 loop.eventLoop(),
-                (node, protocol) -> loop.openExclusive(node, protocol).asObserver(),
+                (node, protocol) ->
+                        loop.connections().openExclusive(node, protocol).asObserver(),
                 () -> {});
     }
 

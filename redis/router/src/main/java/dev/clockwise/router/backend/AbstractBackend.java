@@ -239,8 +239,9 @@ public abstract class AbstractBackend implements Backend {
         JoinedReply joined = newJoinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
             RoutePlan.Part part = plan.parts().get(i);
-            NodeConnection connection =
-                    loop.openExclusive(part.node(), RedisProtocol.CONTROL).forClient();
+            NodeConnection connection = loop.connections()
+                    .openExclusive(part.node(), RedisProtocol.CONTROL)
+                    .forClient();
             connection.send(joined.newPartCall(i, part.frame(), false)
                     .countedAs(command.spec().kind()));
             connection.close();

@@ -46,14 +46,15 @@ public final class DedicatedConnection {
     /** Borrows a connection from the pool. The caller must release, close or abort it. */
     public static DedicatedConnection borrow(ClientSession session, Node node) {
         FleetLoop loop = session.loop();
-        return new DedicatedConnection(loop, loop.pool().borrow(node, session.protocol(), session.database()));
+        return new DedicatedConnection(
+                loop, loop.connections().pool().borrow(node, session.protocol(), session.database()));
     }
 
     /** Opens a connection for subscriptions. */
     public static DedicatedConnection forSubscriptions(
             FleetLoop loop, Node node, boolean singleClient, PushListener listener) {
         NodeConnection connection =
-                loop.openExclusive(node, RedisProtocol.RESP3).asObserver();
+                loop.connections().openExclusive(node, RedisProtocol.RESP3).asObserver();
         connection.setPushListener(listener);
         return new DedicatedConnection(loop, singleClient ? connection.forClient() : connection);
     }
@@ -154,9 +155,10 @@ public final class DedicatedConnection {
     /** Sends CLIENT UNBLOCK for connections to one node, and aborts those that cannot be unblocked. */
     public static CompletableFuture<Void> unblock(FleetLoop loop, List<DedicatedConnection> blocked) {
         Node node = blocked.get(0).node();
-        boolean nodeHasLeft = loop.sharedConnections(node).isEmpty();
-        NodeConnection control =
-                nodeHasLeft ? loop.openExclusive(node, RedisProtocol.CONTROL) : loop.connectionTo(node);
+        boolean nodeHasLeft = loop.connections().existingShared(node).isEmpty();
+        NodeConnection control = nodeHasLeft
+                ? loop.connections().openExclusive(node, RedisProtocol.CONTROL)
+                : loop.connections().shared(node);
         blocked.forEach(dedicated -> dedicated.unblockThrough(control));
         if (nodeHasLeft) {
             control.close();
@@ -186,13 +188,14 @@ public final class DedicatedConnection {
      * next borrower's command.
      */
     public CompletableFuture<?> release() {
-        return pendingUnblock.whenComplete((done, error) -> loop.pool().release(connection));
+        return pendingUnblock.whenComplete(
+                (done, error) -> loop.connections().pool().release(connection));
     }
 
     /** Returns the connection to the pool, or closes it if the last reply leaves its state unknown. */
     public void releaseAfter(ByteBuf lastReply) {
         if (reusable && !RedisProtocol.isError(lastReply)) {
-            loop.pool().release(connection);
+            loop.connections().pool().release(connection);
         } else {
             close();
         }

@@ -189,7 +189,8 @@ public final class ReplicaReader {
         private boolean isValid(RedisReplica source, ByteBuf reply) {
             return !loop.isOutdated(backend.table)
                     && source.holdsLease(connection)
-                    && (backend.table.isCluster() || loop.connectionTo(node).isReady())
+                    && (backend.table.isCluster()
+                            || loop.connections().shared(node).isReady())
                     && !(mustConfirmMisses(backend.table, source) && MissDetector.mayBeMiss(command.spec(), reply));
         }
 

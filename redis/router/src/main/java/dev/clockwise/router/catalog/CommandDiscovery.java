@@ -95,7 +95,7 @@ public final class CommandDiscovery implements TableWatcher {
     /** Queries a server again after a restart, because it may have been upgraded. */
     @Override
     public void onConnected(Node node) {
-        for (NodeConnection connection : loop.sharedConnections(node)) {
+        for (NodeConnection connection : loop.connections().existingShared(node)) {
             String runId = connection.runId();
             if (connection.isReady() && !runId.equals(Handshake.UNKNOWN_RUN_ID)) {
                 String previous = runIds.put(Endpoint.of(node), runId);
@@ -124,7 +124,7 @@ public final class CommandDiscovery implements TableWatcher {
     /** Queries a node, and retries for as long as it is unreachable and part of the topology. */
     private void query(Node node, int attempt) {
         NodeConnection connection =
-                loop.openExclusive(node, RedisProtocol.RESP2).asObserver();
+                loop.connections().openExclusive(node, RedisProtocol.RESP2).asObserver();
         connection.send(InternalCall.read(
                 InternalCall.encode("INFO", "server"),
                 info -> recordVersion(node, info.toString(StandardCharsets.UTF_8)),

@@ -77,7 +77,7 @@ public final class ScriptRegistry implements TableWatcher {
         if (reloads.containsKey(Endpoint.of(node))) {
             loop.eventLoop().execute(() -> runScheduledReload(node));
         }
-        for (NodeConnection connection : loop.sharedConnections(node)) {
+        for (NodeConnection connection : loop.connections().existingShared(node)) {
             String runId = connection.runId();
             if (connection.isReady() && !runId.equals(Handshake.UNKNOWN_RUN_ID)) {
                 String previousRunId = runIds.put(Endpoint.of(node), runId);
@@ -156,7 +156,7 @@ public final class ScriptRegistry implements TableWatcher {
             Node target,
             ScriptPolicy policy,
             Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched) {
-        NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
+        NodeConnection connection = loop.connections().openExclusive(target, RedisProtocol.CONTROL);
         List<Value.Text> bodies =
                 cache.loadedBodies(MAX_SCRIPTS).stream().map(Value.Text::new).toList();
         CompletableFuture<Void> scripts = CompletableFuture.allOf(
@@ -185,7 +185,7 @@ public final class ScriptRegistry implements TableWatcher {
         List<Node> servers = before.sharedServers().representativesIn(before.active());
         Predicate<Node> isOtherServer = node -> !MovingKeys.server(node).equals(MovingKeys.server(target));
         List<Node> ready = servers.stream()
-                .filter(node -> loop.sharedConnections(node).stream().anyMatch(NodeConnection::isReady))
+                .filter(node -> loop.connections().existingShared(node).stream().anyMatch(NodeConnection::isReady))
                 .filter(isOtherServer)
                 .limit(MAX_SOURCE_NODES)
                 .toList();
@@ -230,7 +230,7 @@ public final class ScriptRegistry implements TableWatcher {
                             targetCode == null ? "does not receive the library" : "keeps its own version");
                 }
             });
-            NodeConnection connection = loop.openExclusive(target, RedisProtocol.CONTROL);
+            NodeConnection connection = loop.connections().openExclusive(target, RedisProtocol.CONTROL);
             CompletableFuture<Void> result = load(connection, "FUNCTION", missing);
             connection.close();
             return result;
@@ -242,7 +242,7 @@ public final class ScriptRegistry implements TableWatcher {
      * versions.
      */
     private CompletableFuture<Map<String, Value.Text>> fetchLibraries(Node from) {
-        NodeConnection connection = loop.openExclusive(from, RedisProtocol.CONTROL);
+        NodeConnection connection = loop.connections().openExclusive(from, RedisProtocol.CONTROL);
         CompletableFuture<Value> list = connection.client().execute("FUNCTION", "LIST", "WITHCODE");
         connection.close();
         return list.thenApply(ScriptRegistry::parseLibraries).exceptionally(error -> {

@@ -230,7 +230,7 @@ public final class ClientSession {
 
     /** Returns the shared connection to a node for this client's protocol and database. */
     public NodeConnection connection(Node node) {
-        return loop.connectionTo(node, protocol, database);
+        return loop.connections().shared(node, protocol, database);
     }
 
     /** Sends a call for this client, and pauses the client while the node connection is not writable. */

@@ -55,7 +55,7 @@ public final class ConnectionPool {
                 return connection;
             }
         }
-        return loop.openExclusive(node, protocol, database).forClient();
+        return loop.connections().openExclusive(node, protocol, database).forClient();
     }
 
     /** Returns a connection to the pool. It must have no pending replies and no server-side state. */

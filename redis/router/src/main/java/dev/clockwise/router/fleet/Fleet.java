@@ -179,14 +179,18 @@ public final class Fleet implements AutoCloseable {
 
     /** Makes the first connection attempt to a node, whose handshake reads the fence. Runs in the control loop. */
     private void checkFence(Node node) {
-        CompletableFuture<?> unused =
-                controlLoop().connectionTo(node).connectNow().thenRun(() -> fences.markChecked(NodeAddress.of(node)));
+        CompletableFuture<?> unused = controlLoop()
+                .connections()
+                .shared(node)
+                .connectNow()
+                .thenRun(() -> fences.markChecked(NodeAddress.of(node)));
     }
 
     private void disconnectOutdatedRouter() {
         for (FleetLoop loop : loops.values()) {
             loop.eventLoop()
-                    .execute(() -> loop.disconnect("this router's topology is outdated", NodeConnection::isReady));
+                    .execute(() -> loop.connections()
+                            .disconnect("this router's topology is outdated", NodeConnection::isReady));
         }
     }
 

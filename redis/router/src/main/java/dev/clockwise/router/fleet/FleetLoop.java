@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -171,46 +170,6 @@ public final class FleetLoop {
 
     public ConnectionRegistry connections() {
         return connections;
-    }
-
-    public NodeConnection connectionTo(Node node) {
-        return connections.shared(node);
-    }
-
-    public NodeConnection connectionTo(Node node, RedisProtocol protocol) {
-        return connections.shared(node, protocol);
-    }
-
-    public NodeConnection connectionTo(Node node, RedisProtocol protocol, int database) {
-        return connections.shared(node, protocol, database);
-    }
-
-    public NodeConnection openExclusive(Node node, RedisProtocol protocol) {
-        return connections.openExclusive(node, protocol);
-    }
-
-    public NodeConnection openExclusive(Node node, RedisProtocol protocol, int database) {
-        return connections.openExclusive(node, protocol, database);
-    }
-
-    public ConnectionPool pool() {
-        return connections.pool();
-    }
-
-    public List<NodeConnection> sharedConnections(Node node) {
-        return connections.existingShared(node);
-    }
-
-    public CompletableFuture<Void> connectNow(Node node) {
-        return connections.connectNow(node);
-    }
-
-    public void disconnect(String reason, Predicate<NodeConnection> filter) {
-        connections.disconnect(reason, filter);
-    }
-
-    public void disconnect(Node node, String reason, Predicate<NodeConnection> filter) {
-        connections.disconnect(node, reason, filter);
     }
 
     RoutingVersions versionsIn(int database) {

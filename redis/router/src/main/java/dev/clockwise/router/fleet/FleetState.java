@@ -290,7 +290,8 @@ final class FleetState {
     /** Records a successful connection, and makes the failing connections retry. Called in the given loop. */
     synchronized void onConnected(Node node, FleetLoop loop, boolean isControlLoop) {
         NodeHealth health = healthOf(node);
-        if (loop.sharedConnections(node).stream().noneMatch(NodeConnection::isDown) && health.removeFailingLoop(loop)) {
+        if (loop.connections().existingShared(node).stream().noneMatch(NodeConnection::isDown)
+                && health.removeFailingLoop(loop)) {
             onReachabilityChanged();
         }
         // The control loop's failed retries count toward ejection, so other loops trigger them only for a down node.

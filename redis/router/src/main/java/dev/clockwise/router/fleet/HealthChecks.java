@@ -54,7 +54,7 @@ final class HealthChecks implements AutoCloseable {
 
     private void checkAll() {
         for (Node node : loop.table().active()) {
-            NodeConnection connection = loop.connectionTo(node);
+            NodeConnection connection = loop.connections().shared(node);
             if (!connection.isReady()) {
                 connection.connect();
             } else if (awaitingReply.add(node.id())) {

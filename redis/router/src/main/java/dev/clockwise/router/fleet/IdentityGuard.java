@@ -115,7 +115,7 @@ public final class IdentityGuard {
 
     /** Checks an unreplicated server again, and writes, confirms or restores its mark. */
     void onHealthCheck(FleetLoop loop, Node node) {
-        NodeConnection connection = loop.connectionTo(node);
+        NodeConnection connection = loop.connections().shared(node);
         if (!connection.isReady() || loop.table().membership() != null || isMarkDenied(node)) {
             return;
         }
@@ -133,7 +133,9 @@ public final class IdentityGuard {
             }
             Verdict verdict = learnAndCheck(table.revision(), node, identity, Purpose.SERVE);
             if (mustReject(verdict, false)) {
-                loop.disconnect(node, verdict.problem(), other -> other.runId().equals(runId));
+                loop.connections()
+                        .disconnect(
+                                node, verdict.problem(), other -> other.runId().equals(runId));
             } else {
                 record(table.revision(), verdict);
                 CompletableFuture<?> unusedUpdate =

@@ -68,7 +68,7 @@ final class NodeHealth {
 
     void retryFailingLoops() {
         failingLoops.forEach(loop -> {
-            CompletableFuture<?> unused = loop.connectNow(node);
+            CompletableFuture<?> unused = loop.connections().connectNow(node);
         });
     }
 

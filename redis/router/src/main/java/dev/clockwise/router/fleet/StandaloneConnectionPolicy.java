@@ -62,7 +62,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
 
     @Override
     public void onHealthCheck(FleetLoop loop, Node node) {
-        checkRole(loop.connectionTo(node), false);
+        checkRole(loop.connections().shared(node), false);
         identities.onHealthCheck(loop, node);
     }
 
@@ -93,10 +93,12 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
         if (previousRunId != null && !previousRunId.equals(runId)) {
             for (FleetLoop loop : loops) {
                 loop.eventLoop()
-                        .execute(() -> loop.disconnect(
-                                "the node's address now points to another server",
-                                candidate -> candidate.runId().equals(previousRunId)
-                                        && NodeAddress.of(candidate.node()).equals(handshake.address())));
+                        .execute(() -> loop.connections()
+                                .disconnect(
+                                        "the node's address now points to another server",
+                                        candidate -> candidate.runId().equals(previousRunId)
+                                                && NodeAddress.of(candidate.node())
+                                                        .equals(handshake.address())));
             }
         }
     }
@@ -134,13 +136,13 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
 
     private void disconnect(Node node, String reason, Predicate<NodeConnection> filter) {
         for (FleetLoop loop : loops) {
-            loop.eventLoop().execute(() -> loop.disconnect(node, reason, filter));
+            loop.eventLoop().execute(() -> loop.connections().disconnect(node, reason, filter));
         }
     }
 
     @Override
     public void onReadOnly(FleetLoop loop, Node node) {
-        loop.sharedConnections(node).forEach(connection -> checkRole(connection, true));
+        loop.connections().existingShared(node).forEach(connection -> checkRole(connection, true));
     }
 
     @Override

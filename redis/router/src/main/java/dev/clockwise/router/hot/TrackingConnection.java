@@ -70,7 +70,7 @@ final class TrackingConnection implements PushListener {
         this.table = table;
         this.node = node;
         this.validatedAtNanos = loop.nanoTime() - cache.leaseNanos;
-        this.connection = loop.openExclusive(node, RedisProtocol.RESP3);
+        this.connection = loop.connections().openExclusive(node, RedisProtocol.RESP3);
         connection.setPushListener(this);
     }
 

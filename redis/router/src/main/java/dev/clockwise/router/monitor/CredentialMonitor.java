@@ -85,7 +85,7 @@ final class CredentialMonitor {
                 node.id(),
                 loop.eventLoop(),
                 loop.options().nodes(),
-                () -> loop.openExclusive(node, RedisProtocol.CONTROL));
+                () -> loop.connections().openExclusive(node, RedisProtocol.CONTROL));
     }
 
     void addProblems(RoutingTable table, List<HealthProblem> problems) {

@@ -94,7 +94,7 @@ final class WriteProbe {
         for (Node node : loop.isClosed() ? List.<Node>of() : loop.table().active()) {
             if (loop.connectFailure(node) == null) {
                 reachable.add(node);
-            } else if (loop.connectionTo(node).isReady()) {
+            } else if (loop.connections().shared(node).isReady()) {
                 reachable.add(node);
                 partly.add(Endpoint.of(node));
             }
@@ -107,8 +107,9 @@ final class WriteProbe {
     private void probe(Node node) {
         Endpoint endpoint = Endpoint.of(node);
         NodeConnection existing = connections.get(endpoint);
-        NodeConnection connection =
-                existing == null || existing.isClosed() ? loop.openExclusive(node, RedisProtocol.CONTROL) : existing;
+        NodeConnection connection = existing == null || existing.isClosed()
+                ? loop.connections().openExclusive(node, RedisProtocol.CONTROL)
+                : existing;
         connections.put(endpoint, connection);
         if (connection.pendingCount() > 0) {
             return;

@@ -117,7 +117,10 @@ public final class RedisReplica {
             connection.close(); // its handshake saw another process, or could not identify the server
         }
         if (connection == null || connection.isClosed()) {
-            connection = loop.openExclusive(node, protocol).asReplicaReader().forClient();
+            connection = loop.connections()
+                    .openExclusive(node, protocol)
+                    .asReplicaReader()
+                    .forClient();
             open.put(protocol, connection);
         }
         return connection;

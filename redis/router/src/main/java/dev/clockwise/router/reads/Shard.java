@@ -79,7 +79,7 @@ public final class Shard {
         }
         polling = true;
         // This connection is fenced, so a router with an outdated topology cannot renew any lease.
-        NodeClient primary = loop.connectionTo(node).client();
+        NodeClient primary = loop.connections().shared(node).client();
         CompletableFuture<?> done = configuredZone != null && !table.isCluster()
                 ? CompletableFuture.completedFuture(null)
                 : primary.info("server").thenAccept(info -> {

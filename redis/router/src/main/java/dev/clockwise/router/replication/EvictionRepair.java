@@ -62,6 +62,6 @@ final class EvictionRepair {
     }
 
     private NodeClient clientFor(Holder holder) {
-        return loop.connectionTo(holder.node()).client();
+        return loop.connections().shared(holder.node()).client();
     }
 }

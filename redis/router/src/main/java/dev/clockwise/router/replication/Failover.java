@@ -195,8 +195,9 @@ final class Failover {
             confirming = true;
             CompletableFuture<?> unused = RouterList.fetchFromAll(
                             witnesses.stream()
-                                    .map(witness ->
-                                            loop.connectionTo(witness.node()).client())
+                                    .map(witness -> loop.connections()
+                                            .shared(witness.node())
+                                            .client())
                                     .toList(),
                             isUnreachableFor(down.get(0), PARTIAL_LIST_DELAY_NANOS))
                     .thenAccept(routers -> decide(membership, down, reachesAtLeastHalf, routers))

@@ -80,11 +80,11 @@ final class FailureVerifier {
 
     private void probe(Holder holder, Map<String, Long> results) {
         running.add(holder.server());
-        NodeConnection connection = loop.openExclusive(holder.node(), RedisProtocol.RESP2);
+        NodeConnection connection = loop.connections().openExclusive(holder.node(), RedisProtocol.RESP2);
         CompletableFuture<?> unused = connection
                 .connectNow()
                 .thenCompose(settled -> connection.isReady()
-                        ? fleet.inEachLoop(each -> each.connectNow(holder.node()))
+                        ? fleet.inEachLoop(each -> each.connections().connectNow(holder.node()))
                         : CompletableFuture.<Void>completedFuture(null))
                 .whenCompleteAsync(
                         (done, error) -> {

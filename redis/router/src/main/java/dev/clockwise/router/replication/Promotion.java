@@ -220,7 +220,7 @@ final class Promotion {
     }
 
     private NodeClient connect(Membership membership, Holder holder) {
-        NodeConnection connection = loop.openExclusive(holder.node(), RedisProtocol.RESP2);
+        NodeConnection connection = loop.connections().openExclusive(holder.node(), RedisProtocol.RESP2);
         if (version == membership.version() && running) {
             connections.add(connection);
         } else {
@@ -248,7 +248,7 @@ final class Promotion {
         }
         Node node = membership.revision().topology().node(joining.get(0).id()).orElseThrow();
         CompletableFuture<?> unused = RouterList.fetchVersions(
-                        loop.connectionTo(node).client())
+                        loop.connections().shared(node).client())
                 .thenAccept(routers -> {
                     if (routers.containsValue(membership.version() - 1)) {
                         loop.schedule(POLL_INTERVAL_NANOS, () -> awaitRouters(membership, joining));

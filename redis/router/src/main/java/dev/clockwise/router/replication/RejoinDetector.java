@@ -159,8 +159,9 @@ final class RejoinDetector {
     }
 
     private CompletableFuture<?> probe(Membership membership, Holder holder, FailureHistory history) {
-        NodeConnection connection =
-                loop.openExclusive(holder.node(), RedisProtocol.RESP2).asObserver();
+        NodeConnection connection = loop.connections()
+                .openExclusive(holder.node(), RedisProtocol.RESP2)
+                .asObserver();
         return fleet.identities()
                 .checkReplicated(membership.revision(), connection)
                 .thenCompose(verdict -> verdict.isTrusted()
@@ -207,10 +208,10 @@ final class RejoinDetector {
                         .anyMatch(other -> other.isInSync() && !membership.isReachable(other))) {
             return CompletableFuture.completedFuture(null);
         }
-        NodeClient peerClient = loop.connectionTo(peer.node()).client();
+        NodeClient peerClient = loop.connections().shared(peer.node()).client();
         CompletableFuture<RouterList> routersAtPeer = RouterList.fetch(peerClient);
-        CompletableFuture<Map<String, Long>> versionsAtNode =
-                RouterList.fetchVersions(loop.connectionTo(holder.node()).client());
+        CompletableFuture<Map<String, Long>> versionsAtNode = RouterList.fetchVersions(
+                loop.connections().shared(holder.node()).client());
         CompletableFuture<Integer> format = Incarnation.dumpFormat(peerClient);
         return CompletableFuture.allOf(routersAtPeer, versionsAtNode, format).thenRun(() -> {
             // A server may still list a connection that its router has abandoned; such a connection has an old version.

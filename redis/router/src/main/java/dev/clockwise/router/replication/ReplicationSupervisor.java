@@ -156,7 +156,7 @@ public final class ReplicationSupervisor implements TableWatcher {
      * has missed.
      */
     private void poll(Membership membership, Holder holder) {
-        NodeConnection connection = loop.connectionTo(holder.node());
+        NodeConnection connection = loop.connections().shared(holder.node());
         if (!connection.isReady()) {
             return;
         }
@@ -165,8 +165,9 @@ public final class ReplicationSupervisor implements TableWatcher {
             poll(membership, holder, connection, () -> pollsInFlight.remove(holder.server()));
         } else if (loop.nanoTime() - sentAtNanos > POLL_OVERDUE_NANOS && connection.hasProgressedSince(sentAtNanos)) {
             // The poll is queued behind the replies to clients, which must not cost the router its read lease.
-            NodeConnection bypass =
-                    loop.openExclusive(holder.node(), RedisProtocol.RESP2).asObserver();
+            NodeConnection bypass = loop.connections()
+                    .openExclusive(holder.node(), RedisProtocol.RESP2)
+                    .asObserver();
             poll(membership, holder, bypass, bypass::close);
         }
     }

@@ -269,7 +269,7 @@ public final class Replicator implements TableWatcher {
             return arguments -> CompletableFuture.failedFuture(
                     new ReplicationException(ReplicationException.Kind.RETRY, "the node has left the topology"));
         }
-        return loop.connectionTo(target.node()).client();
+        return loop.connections().shared(target.node()).client();
     }
 
     /** One key of a batch, with a linked list of its pending copies. */
@@ -434,7 +434,7 @@ public final class Replicator implements TableWatcher {
             awaitingRetry.add(copy);
         } else {
             copy.primary = primary;
-            NodeConnection connection = loop.connectionTo(primary.node(), copy.protocol);
+            NodeConnection connection = loop.connections().shared(primary.node(), copy.protocol);
             if (copy.rejections == 0) {
                 add(batchFor(connection, membership), copy);
             } else {

@@ -306,7 +306,7 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
         return fleet.inEachLoop(loop -> {
             RoutingTable unused = loop.table();
             return Futures.allOf(nodes.stream()
-                    .flatMap(node -> loop.sharedConnections(node).stream())
+                    .flatMap(node -> loop.connections().existingShared(node).stream())
                     .map(connection -> connection.client().execute("PING"))
                     .toList());
         });

@@ -160,7 +160,7 @@ final class ReroutedWrites {
     CompletableFuture<Void> deleteOnFallback(FleetLoop loop, Node fallback) {
         return loop.table().isSwitching()
                 ? cutoverInProgress()
-                : delete(loop.connectionTo(fallback), trackedKeys(Set.of(fallback.id())));
+                : delete(loop.connections().shared(fallback), trackedKeys(Set.of(fallback.id())));
     }
 
     /**
@@ -185,7 +185,8 @@ final class ReroutedWrites {
             }
         }
         List<CompletableFuture<Void>> deleted = new ArrayList<>();
-        byOwner.forEach((owner, ownerKeys) -> deleted.add(delete(loop.connectionTo(owner), ownerKeys)));
+        byOwner.forEach(
+                (owner, ownerKeys) -> deleted.add(delete(loop.connections().shared(owner), ownerKeys)));
         boolean hasUntrackedKeys = hasOverflowed();
         CompletableFuture<?> unused = Futures.allOf(deleted).whenComplete((done, error) -> {
             if (hasUntrackedKeys || error != null) {
@@ -208,7 +209,7 @@ final class ReroutedWrites {
         if (loop.table().isSwitching()) {
             return cutoverInProgress();
         }
-        NodeConnection connection = loop.connectionTo(returning);
+        NodeConnection connection = loop.connections().shared(returning);
         boolean flush = hasOverflowed();
         if (flush && !fleet.identities().isTrusted(connection)) {
             // The connection predates the overflow. The next handshake rejects the server, and reports why.

@@ -41,7 +41,7 @@ final class KeyCountCommands {
         for (int i = 0; i < nodes; i++) {
             RoutePlan.Part part = plan.parts().get(i);
             Call reserved = joined.newPartCall(nodes + i, InternalCall.encode(EXISTS), true);
-            session.send(session.loop().connectionTo(part.node(), session.protocol(), database), reserved);
+            session.send(session.loop().connections().shared(part.node(), session.protocol(), database), reserved);
             backend.sendRead(command, part.node(), joined.newPartCall(i, part.frame(), true));
         }
     }

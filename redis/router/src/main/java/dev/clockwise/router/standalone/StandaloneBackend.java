@@ -48,8 +48,9 @@ public class StandaloneBackend extends AbstractBackend {
     private void flush(Command command, ReplyJoiner joiner) {
         RoutePlan plan = plan(command);
         for (RoutePlan.Part part : plan.parts()) {
-            CompletableFuture<?> unused =
-                    Fence.restoreAfterFlush(command.session().connection(part.node()), loop.connectionTo(part.node()));
+            CompletableFuture<?> unused = Fence.restoreAfterFlush(
+                    command.session().connection(part.node()),
+                    loop.connections().shared(part.node()));
         }
         sendPlan(command, plan, joiner);
     }
@@ -57,7 +58,8 @@ public class StandaloneBackend extends AbstractBackend {
     /** Forwards a script or function command to a joining node. The client's reply does not wait for it. */
     private void sendToJoiningNode(Command command, Node node) {
         ByteBuf frame = command.request().frame().retainedDuplicate();
-        loop.connectionTo(node, command.session().protocol())
+        loop.connections()
+                .shared(node, command.session().protocol())
                 .send(new InternalCall(frame, reply -> {}, failure -> scripts.reloadLater(table, node)));
     }
 }

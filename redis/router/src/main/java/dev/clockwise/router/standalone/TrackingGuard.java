@@ -156,7 +156,7 @@ public final class TrackingGuard implements TableWatcher {
         }
 
         private NodeClient client() {
-            return loop.connectionTo(node).client();
+            return loop.connections().shared(node).client();
         }
     }
 }

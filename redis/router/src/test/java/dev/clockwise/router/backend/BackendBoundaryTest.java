@@ -23,7 +23,7 @@ import dev.clockwise.router.connection.Dialer;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.ClusterFeed;
 import dev.clockwise.router.fleet.ConnectionPool;
-import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.ConnectionRegistry;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -45,7 +45,7 @@ class BackendBoundaryTest {
             ROUTER.that(resideInAnyPackage("..router.command..", "..router.channels.."));
 
     private static final DescribedPredicate<JavaClass> TRANSPORT =
-            belongToAnyOf(NodeConnection.class, ConnectionPool.class, Dialer.class);
+            belongToAnyOf(NodeConnection.class, ConnectionRegistry.class, ConnectionPool.class, Dialer.class);
     private static final DescribedPredicate<JavaClass> IMPLEMENTATION = resideInAnyPackage(
                     "..router.standalone..", "..router.replication..", "..router.cluster..", "..router.sentinel..")
             .or(assignableTo(Backend.class).and(DescribedPredicate.not(belongToAnyOf(Backend.class))))
@@ -57,13 +57,8 @@ class BackendBoundaryTest {
                     NearCache.class,
                     NearCacheReader.class));
 
-    private static final ArchRule NO_BYPASS = noClasses()
-            .should()
-            .dependOnClassesThat(TRANSPORT)
-            .orShould()
-            .accessTargetWhere(signatureHas(TRANSPORT))
-            .orShould()
-            .callMethod(FleetLoop.class, "sharedConnections", Node.class);
+    private static final ArchRule NO_BYPASS =
+            noClasses().should().dependOnClassesThat(TRANSPORT).orShould().accessTargetWhere(signatureHas(TRANSPORT));
     private static final ArchRule NO_IMPLEMENTATION = noClasses()
             .should()
             .dependOnClassesThat(IMPLEMENTATION)

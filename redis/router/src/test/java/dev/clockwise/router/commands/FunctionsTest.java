@@ -38,7 +38,7 @@ class FunctionsTest extends OnTwoServers {
     private void awaitConnections() {
         router.fleet()
                 .inEachLoop(loop -> Futures.allOf(loop.table().active().stream()
-                        .map(node -> loop.connectionTo(node).connectNow())
+                        .map(node -> loop.connections().shared(node).connectNow())
                         .toList()))
                 .join();
     }

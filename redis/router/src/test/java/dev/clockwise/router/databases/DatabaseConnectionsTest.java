@@ -61,7 +61,7 @@ class DatabaseConnectionsTest extends GatedRouterTestBase {
         GatedClient client = start(1);
         client.roundTrips("SELECT 1;SET k v;");
         client.send("MOVE k 0;SELECT 0;SET k new;");
-        router.fleet().controlLoop().disconnect("test", connection -> connection.database() == 1);
+        router.fleet().controlLoop().connections().disconnect("test", connection -> connection.database() == 1);
         network.runTasks();
         assertThat(network.waiting("SET")).isZero();
         assertThat(client.replies().get(0)).startsWith("-OUTCOMEUNKNOWN");

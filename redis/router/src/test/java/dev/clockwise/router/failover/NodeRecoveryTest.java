@@ -120,7 +120,9 @@ class NodeRecoveryTest extends GatedRouterTestBase {
         Node node = status().node();
         port = NodeAddress.of(node).port();
         for (RedisProtocol protocol : List.of(RedisProtocol.RESP2, RedisProtocol.RESP3)) {
-            router.fleet().loops().forEach(loop -> connections.add(loop.connectionTo(node, protocol)));
+            router.fleet()
+                    .loops()
+                    .forEach(loop -> connections.add(loop.connections().shared(node, protocol)));
         }
         connections.forEach(NodeConnection::connect);
         network.idle(Duration.ofSeconds(1));

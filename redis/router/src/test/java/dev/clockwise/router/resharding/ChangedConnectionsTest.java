@@ -103,8 +103,10 @@ class ChangedConnectionsTest extends OnTwoServers {
         CompletableFuture<Void> pongs = CompletableFuture.completedFuture(loop)
                 .thenComposeAsync(
                         unused -> {
-                            NodeConnection firstConnection = loop.openExclusive(node, RedisProtocol.RESP2);
-                            NodeConnection secondConnection = loop.openExclusive(node, RedisProtocol.RESP2);
+                            NodeConnection firstConnection =
+                                    loop.connections().openExclusive(node, RedisProtocol.RESP2);
+                            NodeConnection secondConnection =
+                                    loop.connections().openExclusive(node, RedisProtocol.RESP2);
                             return firstConnection
                                     .client()
                                     .execute("BLPOP", "list", "0")
@@ -114,7 +116,8 @@ class ChangedConnectionsTest extends OnTwoServers {
                                         (firstConnection.pendingCount() > 0 ? firstConnection : secondConnection)
                                                 .abort();
                                         return Futures.allOf(IntStream.range(0, 20)
-                                                .mapToObj(i -> loop.openExclusive(node, RedisProtocol.RESP2)
+                                                .mapToObj(i -> loop.connections()
+                                                        .openExclusive(node, RedisProtocol.RESP2)
                                                         .client()
                                                         .execute("PING"))
                                                 .toList());

@@ -37,8 +37,9 @@ final class RouterDump {
         StringJoiner out = new StringJoiner("\n    ")
                 .add("state of " + Thread.currentThread().getName());
         // The filter sees every shared and exclusive connection, and selects none.
-        loop.disconnect("", connection -> {
-            boolean shared = loop.sharedConnections(connection.node()).contains(connection);
+        loop.connections().disconnect("", connection -> {
+            boolean shared =
+                    loop.connections().existingShared(connection.node()).contains(connection);
             out.add((shared ? "shared " : "exclusive ") + connection.protocol() + " " + connection.status());
             return false;
         });

@@ -105,7 +105,7 @@ public class TestRouter implements AutoCloseable {
     /** Waits until every event loop has connected to every node, or has failed to. */
     public void awaitReady() {
         awaitEveryLoop(loop -> loop.table().active().stream()
-                .flatMap(node -> loop.sharedConnections(node).stream())
+                .flatMap(node -> loop.connections().existingShared(node).stream())
                 .allMatch(connection -> connection.isReady() || connection.isDown()));
     }
 
@@ -120,14 +120,15 @@ public class TestRouter implements AutoCloseable {
     public void awaitDisconnected(int serverPort) {
         awaitEveryLoop(loop -> loop.table().active().stream()
                 .filter(node -> NodeAddress.of(node).port() == serverPort)
-                .flatMap(node -> loop.sharedConnections(node).stream())
+                .flatMap(node -> loop.connections().existingShared(node).stream())
                 .noneMatch(NodeConnection::isReady));
     }
 
     /** Waits until a node has answered all commands sent to its current address. */
     public void awaitRepliesFrom(String id) {
         Node node = topology().node(id).orElseThrow();
-        fleet().inEachLoop(loop -> loop.connectionTo(node)
+        fleet().inEachLoop(loop -> loop.connections()
+                        .shared(node)
                         .client()
                         .send(TestClient.splitArguments("PING"))
                         .thenRun(() -> {}))

@@ -121,7 +121,8 @@ public final class ReplicatedScripts {
     }
 
     private CompletableFuture<Void> lookUp(String sha, Holder holder, CompletableFuture<Boolean> found) {
-        return ReplicationScript.findScript(loop.connectionTo(holder.node()).client(), sha)
+        return ReplicationScript.findScript(
+                        loop.connections().shared(holder.node()).client(), sha)
                 .thenAccept(reply -> {
                     if (reply instanceof Value.Text wrappedSha) {
                         catalog.add(new ScriptCatalog.Wrapped(sha, wrappedSha.toString(), new byte[0]));
