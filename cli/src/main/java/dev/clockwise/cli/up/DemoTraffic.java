@@ -22,7 +22,7 @@ final class DemoTraffic implements AutoCloseable {
 
     private static final int KEY_COUNT = 1000;
     private static final int REPORT_INTERVAL_ROUNDS = 10;
-    private static final long PAUSE_NANOS = 200_000;
+    private static final long SLEEP_NANOS = 200_000;
 
     /** The client timeout, which is effectively unlimited because the router enforces its own timeouts. */
     static final Duration TIMEOUT = Duration.ofDays(1);
@@ -87,7 +87,7 @@ final class DemoTraffic implements AutoCloseable {
             } else {
                 errors++;
             }
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(SLEEP_NANOS);
         }
     }
 

@@ -18,7 +18,7 @@ final class HotKeyTraffic implements AutoCloseable {
     private static final String KEY = "clockwise-traffic:celebrity";
     private static final int PIPELINE_DEPTH = 100;
     private static final int PIPELINES_PER_WRITE = 100;
-    private static final long PAUSE_NANOS = 10_000_000;
+    private static final long SLEEP_NANOS = 10_000_000;
 
     private final Terminal terminal;
     private final BlockingNodeClient client;
@@ -39,7 +39,7 @@ final class HotKeyTraffic implements AutoCloseable {
                     client.send("SET", KEY, round, "EX", 86_400);
                 }
                 client.async().sendAll(reads).forEach(reply -> client.await("GET", reply));
-                LockSupport.parkNanos(PAUSE_NANOS);
+                LockSupport.parkNanos(SLEEP_NANOS);
             }
         } catch (MoveException e) {
             if (!closed) {

@@ -16,9 +16,9 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes revisions, verifies that they round-trip, and caches the last two. A move ends with a hold (a short pause
- * of client requests) followed by the cutover. The cache allows the documents for both steps to be parsed in advance,
- * rather than during the pause. Not thread-safe.
+ * Serializes revisions, verifies that they round-trip, and caches the last two. A move ends with a hold followed by the
+ * cutover. The cache allows the documents for both steps to be parsed in advance, rather than during the hold. Not
+ * thread-safe.
  */
 final class DocumentCache {
 

@@ -30,7 +30,7 @@ final class LocalCopy {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
 
     /**
-     * The delay before saving a revision during a hold (the pause of requests at cutover). Longer than a typical hold.
+     * The delay before saving a revision during a hold. Longer than a typical hold.
      */
     private static final Duration HOLD_WRITE_DELAY = Duration.ofMillis(250);
 

@@ -64,7 +64,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
 
     private final TopologyMismatchDetector mismatchDetector;
     private long ticks;
-    private boolean requestsPaused;
+    private boolean requestsHeld;
     private @Nullable Boolean canPublish;
     private final RouterView router;
     private final long rerouteTtlMillis;
@@ -120,13 +120,13 @@ public final class PresenceAnnouncer implements AutoCloseable {
     }
 
     /**
-     * Schedules a refresh of the records. While a move is pausing requests, the refresh is left to the next tick. Right
-     * after the pause, it is delayed briefly so that the paused requests run first.
+     * Schedules a refresh of the records. While a move is holding requests, the refresh is left to the next tick. Right
+     * after the hold, it is delayed briefly so that the held requests run first.
      */
     private void afterTopologyChange() {
-        long delayMillis = requestsPaused ? POST_CUTOVER_DELAY_MILLIS : 0;
-        requestsPaused = router.revision().deadline().isPresent();
-        if (!requestsPaused) {
+        long delayMillis = requestsHeld ? POST_CUTOVER_DELAY_MILLIS : 0;
+        requestsHeld = router.revision().deadline().isPresent();
+        if (!requestsHeld) {
             Future<?> unused = router.loop().schedule(this::refresh, delayMillis, TimeUnit.MILLISECONDS);
         }
     }
@@ -147,7 +147,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
                     .thenAccept(clients -> mismatchDetector.check(next.getKey(), Presence.parseActive(clients), ticks));
         }
         if (ticks % (Objects.equals(canPublish, true) ? PERMISSION_INTERVAL_SECONDS : CHECK_INTERVAL_SECONDS) == 0
-                && !requestsPaused) {
+                && !requestsHeld) {
             CompletionStage<?> unused = router.mayPublish()
                     .thenAcceptAsync(
                             allowed -> {

@@ -27,7 +27,7 @@
  *
  * <pre>
  * client.ClientChannel.channelRead    receives the bytes
- * client.ClientSession.serveRequests  parses a request, unless FlowControl has paused the client
+ * client.ClientSession.serveRequests  parses a request, unless FlowControl has suspended the client
  * command.RedisCommands.serve         classifies it, and reserves its position in the ReplyQueue
  * command.CommandExecutor.execute     passes it to the backend of the current routing table
  * backend.Backend.tryExecute          finds the node with route.RoutePlanner.singleKeyOwner

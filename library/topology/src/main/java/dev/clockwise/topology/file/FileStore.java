@@ -122,7 +122,7 @@ public final class FileStore implements Store {
                         "must be a regular file to be watched (was a pipe or a device): replace it with a file");
             }
             if (previous != null && !stamp.equals(lastStable) && !stamp.isMarkedComplete()) {
-                pause(
+                sleep(
                         pollInterval.compareTo(DEFAULT_POLL_INTERVAL) < 0
                                 ? pollInterval
                                 : DEFAULT_POLL_INTERVAL); // another process may still be writing
@@ -233,7 +233,7 @@ public final class FileStore implements Store {
                         return unchanged;
                     }
                 }
-                pause(LOCK_RETRY_DELAY);
+                sleep(LOCK_RETRY_DELAY);
             }
             throw new StoreException(
                     name(),
@@ -345,7 +345,7 @@ public final class FileStore implements Store {
         return historyDirectory(target).resolve(version + ".gz");
     }
 
-    private void pause(Duration time) {
+    private void sleep(Duration time) {
         try {
             if (closing.await(time.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StoreException(

@@ -321,7 +321,7 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     /**
      * Reads the changed document and notifies the watcher. The read skips ZooKeeper's sync, since the member that
-     * reported the change already has the new data. This shortens the pause of requests at cutover.
+     * reported the change already has the new data. This shortens the hold of requests at cutover.
      */
     private void fetchAndNotify(ZooKeeper session, Watcher watcher) {
         AsyncCallback.DataCallback callback = (code, path, context, bytes, stat) -> {

@@ -48,7 +48,7 @@ public final class MoveException extends RuntimeException {
         return retryable;
     }
 
-    /** Wraps any exception, so that even a bug triggers the normal cleanup and does not leave requests paused. */
+    /** Wraps any exception, so that even a bug triggers the normal cleanup and does not leave requests held. */
     public static MoveException of(RuntimeException problem) {
         if (problem.getCause() instanceof OutOfMemoryError) {
             return new MoveException(

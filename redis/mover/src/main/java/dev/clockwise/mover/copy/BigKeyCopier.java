@@ -335,7 +335,7 @@ final class BigKeyCopier {
                     ? done()
                     : source.write(target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
             long bytes = source.bytes() - before;
-            source.scheduler().pauseUntil(source.throttle(0, bytes));
+            source.scheduler().deferUntil(source.throttle(0, bytes));
             return written.thenApply(ignored -> bytes);
         }));
     }

@@ -37,14 +37,14 @@ import java.util.stream.Collectors;
  * it was modified after it was copied.
  *
  * <p>Call {@link #copy}, {@link #compare} and {@link #catchUp}. If there are {@linkplain #dirtyBigKeys dirty big keys},
- * pause their writes and call {@link #copyBig}. Then start the hold (the pause of all commands on moving keys) and call
- * {@link #finish}. Any thread may call these steps, but only one may run at a time.
+ * pause their writes and call {@link #copyBig}. Then start the hold and call {@link #finish}. Any thread may call these
+ * steps, but only one may run at a time.
  *
  * <p>Steps fail with {@link MoveException}, after which the copier sends nothing more. It never reconnects: a new
  * attempt needs a new copier, and must first kill the old copier's connections.
  */
 public final class Copier implements AutoCloseable {
-    /** The desired duration of the final copy, during which commands on moving keys are paused. */
+    /** The desired duration of the final copy, during which commands on moving keys are held. */
     private static final long TARGET_FINAL_COPY_NANOS = 5_000_000;
 
     /**

@@ -196,7 +196,7 @@ final class CopySource {
             long before = bytes;
             CompletableFuture<Void> written = store(snapshots, readByElements);
             long sentBytes = bytes - before;
-            scheduler.pauseUntil(throttle(snapshots.size(), sentBytes));
+            scheduler.deferUntil(throttle(snapshots.size(), sentBytes));
             return written.thenApply(ignored -> sentBytes);
         }));
     }

@@ -89,7 +89,7 @@ final class CopyVerifier {
             Iterator<KeySnapshot> copy = copies.iterator();
             CompletableFuture<Void> checked =
                     concurrently(originals.subList(0, read), original -> compareKey(target, original, copy.next()));
-            source.scheduler().pauseUntil(checked); // comparing elements needs further reads
+            source.scheduler().deferUntil(checked); // comparing elements needs further reads
             return checked;
         }));
     }

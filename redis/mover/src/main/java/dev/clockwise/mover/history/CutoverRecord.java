@@ -50,7 +50,7 @@ public final class CutoverRecord {
         this.fields = fields;
     }
 
-    /** Returns the record for the revision that paused commands for the cutover. */
+    /** Returns the record for the revision that held commands for the cutover. */
     public static CutoverRecord of(Revision hold) {
         return new CutoverRecord(hold.topology().databases(), hold.version(), CutoverMarkers.CUTOVER);
     }

@@ -116,13 +116,13 @@ public final class KeyDeleter {
             return null;
         }
         progress.accept(0);
-        scheduler.pauseUntil(permits.get());
+        scheduler.deferUntil(permits.get());
         byte[][] command = new byte[1 + Math.min(queue.size(), batchKeys())][];
         command[0] = UNLINK;
         for (int i = 1; i < command.length; i++) {
             command[i] = queue.remove();
         }
-        scheduler.pauseUntil(rateLimiter.acquire(command.length - 1, 0));
+        scheduler.deferUntil(rateLimiter.acquire(command.length - 1, 0));
         return scheduler.track(batchSizer.runBatch(micros -> AsyncLoops.concurrently(
                 server.splitForCluster(command),
                 unlink -> server.execute(unlink).thenAccept(count -> {

@@ -56,8 +56,7 @@ final class BigKeyPauses {
     }
 
     /**
-     * Pauses and copies modified big keys until the remaining changes fit in a short hold (the pause of all moving keys
-     * at cutover). Call this after a catch-up.
+     * Pauses and copies modified big keys until the remaining changes fit in a short hold. Call this after a catch-up.
      */
     void copyDirtyBigKeys(Duration roundTrip) {
         for (int pauses = 0; !copier.dirtyBigKeys().isEmpty(); pauses++) {

@@ -5,7 +5,7 @@ import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
 
 /**
- * Switches the routers to the new owners, for {@link Move} and {@link ReplicatedMove}. It starts a hold (routers pause
+ * Switches the routers to the new owners, for {@link Move} and {@link ReplicatedMove}. It starts a hold (routers queue
  * commands on the moving keys), fences the servers (so that they reject outdated routers), completes the copy, and
  * publishes the new topology. A hold that takes too long is released and retried.
  */
@@ -60,7 +60,7 @@ final class Cutover {
             job.stats().beginStep(Step.HOLD);
             Revision holding = publisher.publish(publisher
                     .lastPublished()
-                    .thenHolding(job.deadlineFor(expected))); // routers pause the moving keys (rule M5)
+                    .thenHolding(job.deadlineFor(expected))); // routers hold the moving keys (rule M5)
             job.stats().beginStep(Step.SEAL);
             if (!barrier.fenceOldRouters(holding.version(), startVersion)) { // fence outdated routers (rule M6)
                 copy.release(holding);

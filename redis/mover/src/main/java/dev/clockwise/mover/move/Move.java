@@ -29,13 +29,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to move unreplicated keys. It copies them in the background, and then cuts over during a hold (a short
- * pause of commands on the moving keys). Only the sources serve until the cutover. Any failure throws
- * {@link MoveException}, and the {@link Mover} starts over.
+ * One attempt to move unreplicated keys. It copies them in the background, and then cuts over during a hold. Only the
+ * sources serve until the cutover. Any failure throws {@link MoveException}, and the {@link Mover} starts over.
  */
 final class Move implements Cutover.Copy {
 
-    /** Delay after the cutover that lets paused client commands run before the mover uses the servers again. */
+    /** Delay after the cutover that lets held client commands run before the mover uses the servers again. */
     private static final Duration POST_CUTOVER_DELAY = Duration.ofMillis(50);
 
     private final MovePublisher publisher;

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  * @param throttle the load limits for copying and deleting
  * @param nodeOptions customizes the connection options
  * @param listener the progress listener
- * @param routerTimeout how long a hold (the pause of commands at cutover) waits for a slow router ({@code --patience});
+ * @param routerTimeout how long a hold waits for a slow router ({@code --patience});
  *     the hold's deadline is three times this timeout, and at least 3 s
  * @param forced whether to continue if a lagging router would be locked out or a target cannot persist its keys
  * @param waitsForPersistence whether to wait until the targets have persisted the copied keys

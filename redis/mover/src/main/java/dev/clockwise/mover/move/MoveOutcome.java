@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the number of bytes copied
  * @param removed the number of leftover keys deleted
  * @param compared the number of values verified before the cutover
- * @param hold the longest pause of commands for a cutover, including the time to publish its start and end
+ * @param hold the longest hold of commands for a cutover, including the time to publish its start and end
  * @param pause the longest write pause for big keys
  * @param duration the total time
  * @param attempts how often the copy was started

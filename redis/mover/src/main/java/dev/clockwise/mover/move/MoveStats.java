@@ -17,7 +17,7 @@ final class MoveStats {
     private final MoveWaiter waiter;
     private final long startNanos;
     private final List<String> notes = new ArrayList<>();
-    private final LongestInterval longestCutoverPause = new LongestInterval();
+    private final LongestInterval longestHold = new LongestInterval();
     private final LongestInterval longestBigKeyPause = new LongestInterval();
     private long keys;
     private long bytes;
@@ -99,7 +99,7 @@ final class MoveStats {
 
     void onPublished(Revision revision, long sentAtNanos) {
         boolean holding = revision.state() == Revision.State.HOLDING;
-        longestCutoverPause.update(holding, sentAtNanos);
+        longestHold.update(holding, sentAtNanos);
         longestBigKeyPause.update(!revision.held().isEmpty() || (holding && longestBigKeyPause.running), sentAtNanos);
     }
 
@@ -137,7 +137,7 @@ final class MoveStats {
                 bytes,
                 removed,
                 compared,
-                longestCutoverPause.time,
+                longestHold.time,
                 longestBigKeyPause.time,
                 waiter.elapsedSince(startNanos),
                 attempts,

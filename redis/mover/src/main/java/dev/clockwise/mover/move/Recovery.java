@@ -41,8 +41,8 @@ final class Recovery {
      */
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 4_000);
 
-    /** How long routers pause writes before the primaries change. */
-    private static final Duration PROMOTION_PAUSE = Duration.ofMillis(200);
+    /** How long routers hold writes before the primaries change. */
+    private static final Duration PROMOTION_HOLD = Duration.ofMillis(200);
 
     private final MoveJob job;
 
@@ -228,7 +228,7 @@ final class Recovery {
     }
 
     private void promote(Revision promoting) {
-        job.waiter().sleep(PROMOTION_PAUSE);
+        job.waiter().sleep(PROMOTION_HOLD);
         job.publisher()
                 .publish(promoting.thenMembers(promoting
                         .replication()

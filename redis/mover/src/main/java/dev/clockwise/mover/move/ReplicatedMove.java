@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  */
 final class ReplicatedMove implements Cutover.Copy {
 
-    /** Time allowed for in-flight writes to reach their replicas once all routers have paused new commands. */
+    /** Time allowed for in-flight writes to reach their replicas once all routers have held new commands. */
     static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
     /** How many router timeouts to wait for a slow client before each hold. */
@@ -197,7 +197,7 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Waits for in-flight writes. The new servers receive every write, so nothing is left to copy. */
     @Override
     public boolean complete(Revision holding, Duration timeout) {
-        // A router cannot replicate a write while it has paused reading the primary's replies.
+        // A router cannot replicate a write while it has delayed reading the primary's replies.
         boolean delayed = !barrier.awaitRepliesRead(timeout);
         job.waiter().sleep(DRAIN_TIME);
         if (delayed || !barrier.awaitRepliesRead(Duration.ZERO)) {

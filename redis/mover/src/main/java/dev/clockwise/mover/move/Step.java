@@ -14,9 +14,9 @@ public enum Step {
     PERSIST,
     /** Big keys that keep changing are copied while their writes wait. */
     PAUSE,
-    /** Routers pause the commands for all moving keys. */
+    /** Routers hold the commands for all moving keys. */
     HOLD,
-    /** Routers confirm that they have paused, and lagging routers are locked out. */
+    /** Routers confirm that they hold commands, and lagging routers are locked out. */
     SEAL,
     /** The last changes are copied. */
     LAST_COPY,

@@ -43,7 +43,7 @@ public final class ExpiryTracker {
 
     /**
      * Passes the keys that have expired since the last call to a consumer. The slow ledger search is skipped during the
-     * hold (the pause of client commands at cutover).
+     * hold.
      */
     public CompletableFuture<Void> drainExpired(boolean inHold, Consumer<Key> consumer) {
         return !anyExpires

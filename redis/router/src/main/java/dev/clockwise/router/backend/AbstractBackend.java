@@ -248,7 +248,7 @@ public abstract class AbstractBackend implements Backend {
      * connection.
      */
     private void killScript(Command command, RoutePlan plan, ReplyJoiner joiner) {
-        command.session().pauseUntilReplied();
+        command.session().suspendUntilReplied();
         JoinedReply joined = newJoinedReply(command, plan, joiner);
         for (int i = 0; i < plan.parts().size(); i++) {
             RoutePlan.Part part = plan.parts().get(i);

@@ -43,7 +43,7 @@ public abstract class ClientContext {
     public abstract void retry(Command command);
 
     /**
-     * Executes the client's commands that were paused or are waiting for a retry, unless they could overtake commands
+     * Executes the client's commands that were held or are waiting for a retry, unless they could overtake commands
      * in flight.
      */
     public abstract void resume();
@@ -131,7 +131,7 @@ public abstract class ClientContext {
         return mayBeInFlight(lastReplicaReadSequence);
     }
 
-    /** Postponed reads leave gaps in the sequence, but the client is then paused until nothing is in flight. */
+    /** Postponed reads leave gaps in the sequence, but the client is then suspended until nothing is in flight. */
     private boolean mayBeInFlight(long sequence) {
         return sequence > 0 && sequence > lastCommandSequence - session.inFlight();
     }

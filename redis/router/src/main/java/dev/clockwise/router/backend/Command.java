@@ -175,7 +175,7 @@ public final class Command {
         blockedAtNanos = OptionalLong.of(nanoTime);
     }
 
-    /** Returns the time at which resharding paused the command, in nanoseconds. */
+    /** Returns the time at which resharding held the command, in nanoseconds. */
     public OptionalLong heldAtNanos() {
         return heldAtNanos;
     }

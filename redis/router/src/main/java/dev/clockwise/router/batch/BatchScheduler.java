@@ -82,7 +82,7 @@ public final class BatchScheduler {
     }
 
     /** Delays further batches until a future, such as a rate limiter's permit, completes. A delay resets the window, which prevents bursts. */
-    public void pauseUntil(CompletableFuture<?> nextPermit) {
+    public void deferUntil(CompletableFuture<?> nextPermit) {
         if (!nextPermit.isDone()) {
             window = 1;
             permit = CompletableFuture.allOf(permit, nextPermit);

@@ -48,8 +48,8 @@ final class NotificationFilter {
     private long announcedVersion = NO_VERSION;
 
     /**
-     * The topology version of the hold (the pause of requests at cutover) during which this filter was created, or
-     * {@link #NO_VERSION}. A filter created during a hold may have missed the announcement.
+     * The topology version of the hold during which this filter was created, or {@link #NO_VERSION}. A filter created
+     * during a hold may have missed the announcement.
      */
     private final long initialHoldVersion;
 

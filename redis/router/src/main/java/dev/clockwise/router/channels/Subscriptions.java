@@ -73,7 +73,7 @@ public final class Subscriptions {
     /** Handles SUBSCRIBE, UNSUBSCRIBE, and their pattern and shard variants. */
     public void serve(
             SubscriptionHub hub, RoutingTable table, CommandSpec spec, Request request, PendingReply pending) {
-        session.pauseUntilReplied();
+        session.suspendUntilReplied();
         List<String> names = IntStream.range(1, request.argumentCount())
                 .mapToObj(i -> request.argument(i).toString(StandardCharsets.ISO_8859_1))
                 .toList();

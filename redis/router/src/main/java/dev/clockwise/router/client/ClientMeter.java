@@ -40,7 +40,7 @@ public final class ClientMeter {
         return rejections;
     }
 
-    /** Returns how often clients were paused by their rate limit. */
+    /** Returns how often clients were throttled by their rate limit. */
     public long throttleCount() {
         return throttles.sum();
     }

@@ -5,8 +5,8 @@ final class ClientRateLimiter {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** Minimum length of a pause, because each pause needs an event loop timer. */
-    private static final long MIN_PAUSE_NANOS = NANOS_PER_SECOND / 100;
+    /** Minimum time for which a client is throttled, because each wait needs an event loop timer. */
+    private static final long MIN_THROTTLE_NANOS = NANOS_PER_SECOND / 100;
 
     private final long nanosPerCommand;
     private final long burstNanos;
@@ -21,13 +21,13 @@ final class ClientRateLimiter {
         nextFreeNanos = nowNanos;
     }
 
-    /** Records a command, and returns the nanoseconds to pause before the next one, or 0. */
+    /** Records a command, and returns the nanoseconds to wait before the next one, or 0. */
     long acquire(long nowNanos) {
         if (nextFreeNanos - nowNanos < 0) {
             nextFreeNanos = nowNanos;
         }
         nextFreeNanos += nanosPerCommand;
         long aheadNanos = nextFreeNanos - nowNanos;
-        return aheadNanos < burstNanos ? 0 : Math.max(MIN_PAUSE_NANOS, aheadNanos - burstNanos + nanosPerCommand);
+        return aheadNanos < burstNanos ? 0 : Math.max(MIN_THROTTLE_NANOS, aheadNanos - burstNanos + nanosPerCommand);
     }
 }

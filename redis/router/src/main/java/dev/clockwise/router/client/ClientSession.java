@@ -122,18 +122,18 @@ public final class ClientSession {
         serveRequests();
     }
 
-    /** Executes buffered requests until flow control pauses the client. */
+    /** Executes buffered requests until flow control suspends the client. */
     private void serveRequests() {
         if (serving || closed) {
             return;
         }
         serving = true;
-        if (flow.isPaused()) {
+        if (flow.isSuspended()) {
             memory.update(); // the client may have read some replies
         }
         flow.updateWindow();
         try {
-            while (!isPaused() && serveNext()) {
+            while (!isSuspended() && serveNext()) {
                 if (flow.onRequestServed()) {
                     meter.throttles.increment();
                 }
@@ -146,27 +146,27 @@ public final class ClientSession {
         if (closed) {
             return;
         }
-        if (inputClosed && !isPaused()) {
-            pauseUntilReplied(); // an in-flight read may have to be executed again; see tryPostpone
+        if (inputClosed && !isSuspended()) {
+            suspendUntilReplied(); // an in-flight read may have to be executed again; see tryPostpone
             if (inFlight() == 0) {
                 closeGracefully();
             }
         }
-        sink.setReading(!isPaused() || (!closing && mustReadWhilePaused()));
+        sink.setReading(!isSuspended() || (!closing && mustReadWhileSuspended()));
         pollWhileWaitingForClient();
     }
 
     /**
-     * Returns whether to buffer the requests of a paused client. Some clients send a whole pipeline before they read. A
-     * blocked client is read to detect EOF, or its BLPOP could pop an element after it has disconnected.
+     * Returns whether to buffer the requests of a suspended client. Some clients send a whole pipeline before they
+     * read. A blocked client is read to detect EOF, or its BLPOP could pop an element after it has disconnected.
      */
-    private boolean mustReadWhilePaused() {
+    private boolean mustReadWhileSuspended() {
         return (flow.isWaitingForClient() && backpressure.isStalled())
                 || (backpressure.isActive() && requestBytes() < loop.memory().maxValueBytes() / 2)
                 || (isBlocked() && requestBytes() < loop.memory().backlogLimit());
     }
 
-    /** Polls a paused client, because no event reports that it has stalled or has read part of its replies. */
+    /** Polls a suspended client, because no event reports that it has stalled or has read part of its replies. */
     private void pollWhileWaitingForClient() {
         if (!stallPollScheduled && flow.isWaitingForClient()) {
             stallPollScheduled = true;
@@ -200,12 +200,12 @@ public final class ClientSession {
             return true;
         }
         deferredRequest = request;
-        pauseUntilReplied();
+        suspendUntilReplied();
         return false;
     }
 
-    private boolean isPaused() {
-        return closing || closed || flow.isPaused();
+    private boolean isSuspended() {
+        return closing || closed || flow.isSuspended();
     }
 
     private long requestBytes() {
@@ -233,16 +233,16 @@ public final class ClientSession {
         return loop.connections().shared(node, protocol, database);
     }
 
-    /** Sends a call for this client, and pauses the client while the node connection is not writable. */
+    /** Sends a call for this client, and suspends the client while the node connection is not writable. */
     public void send(NodeConnection connection, Call call) {
         backpressure.onSent(call);
         connection.send(call);
         flow.onSent(connection);
     }
 
-    /** Pauses the client until all its in-flight requests have been answered. */
-    public void pauseUntilReplied() {
-        flow.pauseUntilReplied();
+    /** Suspends the client until all its in-flight requests have been answered. */
+    public void suspendUntilReplied() {
+        flow.suspendUntilReplied();
     }
 
     void onGateAdded(PendingReply pending) {
@@ -254,7 +254,9 @@ public final class ClientSession {
         return replies.isNext(pending) && sink.isWritable();
     }
 
-    /** Returns whether a node connection must pause before it reads {@code incomingBytes} more of the reply to a call. */
+    /**
+     * Returns whether a node connection must wait before it reads {@code incomingBytes} more of the reply to a call.
+     */
     boolean mustDelayReply(PendingReply pending, Call call, long incomingBytes) {
         return !pending.isDropped()
                 && memory.exceedsUnreadLimit(incomingBytes)
@@ -289,7 +291,7 @@ public final class ClientSession {
         requests.putBack(pending.copyRequestsFromHere());
         flow.onReplyDropped(bytes);
         replies.dropFrom(pending);
-        pauseUntilReplied();
+        suspendUntilReplied();
         onRepliesCompleted();
         loop.eventLoop().execute(this::serveRequests);
         return true;
@@ -297,7 +299,7 @@ public final class ClientSession {
 
     /** Queues a completed reply. {@code bytes} is the size of the node's original reply. */
     void complete(PendingReply pending, ByteBuf reply, int bytes) {
-        boolean wasPaused = isPaused();
+        boolean wasSuspended = isSuspended();
         if (!serving) {
             flow.onReply(bytes);
         }
@@ -306,7 +308,7 @@ public final class ClientSession {
         onRepliesCompleted();
         if (closing && inFlight() == 0) {
             finish();
-        } else if (wasPaused && !isPaused()) {
+        } else if (wasSuspended && !isSuspended()) {
             loop.eventLoop().execute(this::serveRequests);
         }
     }
@@ -471,7 +473,7 @@ public final class ClientSession {
 
     /** Returns whether the router is waiting for the rest of a partially received request. */
     public boolean hasPartialRequest() {
-        return !isPaused() && requests.hasPartialRequest();
+        return !isSuspended() && requests.hasPartialRequest();
     }
 
     /** Returns the client id, which is unique within this router. */

@@ -45,7 +45,7 @@ final class FlowControl {
 
     /**
      * Creates flow control for a client. A {@code maxRequestsPerSecond} of 0 means no limit. {@code onResume} runs when
-     * a pause ends.
+     * a suspension ends.
      */
     FlowControl(
             FleetLoop loop,
@@ -64,7 +64,7 @@ final class FlowControl {
                 maxRequestsPerSecond == 0 ? null : new ClientRateLimiter(maxRequestsPerSecond, loop.nanoTime());
     }
 
-    boolean isPaused() {
+    boolean isSuspended() {
         return rateLimited || awaitingReplies || nodeUnwritable || windowFull;
     }
 
@@ -107,18 +107,18 @@ final class FlowControl {
         averageReplyBytes = Math.max(averageReplyBytes, bytes);
     }
 
-    /** Charges a request to the rate limit, and returns whether the client is now paused. */
+    /** Charges a request to the rate limit, and returns whether the client is now throttled. */
     boolean onRequestServed() {
         updateWindow();
-        long pauseNanos = rateLimiter == null ? 0 : rateLimiter.acquire(loop.nanoTime());
-        if (pauseNanos > 0) {
+        long throttleNanos = rateLimiter == null ? 0 : rateLimiter.acquire(loop.nanoTime());
+        if (throttleNanos > 0) {
             rateLimited = true;
-            loop.schedule(pauseNanos, () -> {
+            loop.schedule(throttleNanos, () -> {
                 rateLimited = false;
                 onResume.run();
             });
         }
-        return pauseNanos > 0;
+        return throttleNanos > 0;
     }
 
     void onSent(NodeConnection connection) {
@@ -137,7 +137,7 @@ final class FlowControl {
         awaitingReplies &= replies.size() > 0;
     }
 
-    void pauseUntilReplied() {
+    void suspendUntilReplied() {
         awaitingReplies = replies.size() > 0;
     }
 

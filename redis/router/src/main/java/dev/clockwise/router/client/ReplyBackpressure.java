@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Decides when a node connection must stop reading, because its next reply can be neither dropped nor buffered for
  * this client. The server then buffers the remaining replies, and the connection's other clients wait too.
  *
- * <p>Pauses cannot deadlock. A connection is paused only for its oldest call, and a client's oldest call waits only
+ * <p>Delays cannot deadlock. A connection is delayed only for its oldest call, and a client's oldest call waits only
  * for the client's socket. The oldest call of the event loop therefore never waits for another call. Confined to that
  * event loop.
  */
@@ -25,10 +25,10 @@ final class ReplyBackpressure {
     /** How long a client that neither reads nor sends may keep memory that others are short of. */
     private static final Duration MAX_IDLE_TIME = Duration.ofSeconds(10);
 
-    /** The total time for which the commands of one window may pause node connections. */
-    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
+    /** The total time for which the commands of one window may delay node connections. */
+    private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
-    /** A paused connection asks far more often than this, so a longer gap was not spent in a pause. */
+    /** A delayed connection asks far more often than this, so a longer gap was not spent in a read delay. */
     private static final Duration MAX_POLL_GAP = Duration.ofMillis(100);
 
     private final ClientSession session;
@@ -40,7 +40,7 @@ final class ReplyBackpressure {
     private long lastProgressNanos;
     private long lastInputNanos;
     private long lastPollNanos;
-    private long pausedNanos;
+    private long delayedNanos;
     private boolean active;
 
     ReplyBackpressure(ClientSession session) {
@@ -55,16 +55,16 @@ final class ReplyBackpressure {
     void onRepliesCompleted() {
         removeCompletedCalls();
         if (active && session.inFlight() == 0) {
-            if (pausedNanos > STALL_TIMEOUT.toNanos() / 2) {
+            if (delayedNanos > STALL_TIMEOUT.toNanos() / 2) {
                 LOG.warn(
                         "the replies to client {} at {} did not fit in memory, and delayed other clients for {} ms:"
                                 + " use shorter pipelines, or raise -Xmx",
                         session.id(),
                         session.sink().remoteAddress(),
-                        TimeUnit.NANOSECONDS.toMillis(pausedNanos));
+                        TimeUnit.NANOSECONDS.toMillis(delayedNanos));
             }
             active = false;
-            pausedNanos = 0;
+            delayedNanos = 0;
         }
     }
 
@@ -74,7 +74,7 @@ final class ReplyBackpressure {
         }
     }
 
-    /** Counts input as progress during a pause, because some clients send a whole pipeline before they read. */
+    /** Counts input as progress during a read delay, because some clients send a whole pipeline before they read. */
     void onInput() {
         if (!session.sink().isWritable()) {
             lastInputNanos = session.loop().nanoTime();
@@ -96,7 +96,7 @@ final class ReplyBackpressure {
         }
     }
 
-    /** Returns whether the commands in flight have paused a connection. */
+    /** Returns whether the commands in flight have delayed a connection. */
     boolean isActive() {
         return active;
     }
@@ -115,7 +115,7 @@ final class ReplyBackpressure {
 
     /**
      * Returns whether the reply to a call must stay in the node's socket for now. A client that has stalled or exceeded
-     * {@link #MAX_PAUSE} delays no reply, and is disconnected once its replies alone use up the spare memory.
+     * {@link #MAX_DELAY} delays no reply, and is disconnected once its replies alone use up the spare memory.
      */
     boolean mustDelay(Call call, long incomingBytes) {
         session.memory().update();
@@ -126,23 +126,23 @@ final class ReplyBackpressure {
             return false;
         }
         boolean stalled = isStalled();
-        if (stalled || pausedNanos > MAX_PAUSE.toNanos()) {
+        if (stalled || delayedNanos > MAX_DELAY.toNanos()) {
             if (session.memory().unreadBytes() + incomingBytes
                     > session.loop().memory().maxSpareBytes()) {
                 session.evict(
                         stalled
                                 ? "has read no replies for " + STALL_TIMEOUT.toSeconds() + " s"
-                                : "has delayed other clients for " + MAX_PAUSE.toSeconds() + " s");
+                                : "has delayed other clients for " + MAX_DELAY.toSeconds() + " s");
             }
             return false;
         }
         long nowNanos = session.loop().nanoTime();
         if (!active) {
             active = true;
-            session.pauseUntilReplied();
+            session.suspendUntilReplied();
             session.resume(); // reads the rest of the client's pipeline
         } else if (nowNanos - lastPollNanos < MAX_POLL_GAP.toNanos()) {
-            pausedNanos += nowNanos - lastPollNanos;
+            delayedNanos += nowNanos - lastPollNanos;
         }
         lastPollNanos = nowNanos;
         return true;

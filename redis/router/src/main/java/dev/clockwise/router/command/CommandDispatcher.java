@@ -36,7 +36,7 @@ final class CommandDispatcher {
      */
     void dispatch(RedisClient client, Command command, Backend backend) {
         if (backend.planner().requiresIsolation(command.spec(), command.routingMode())) {
-            command.session().pauseUntilReplied();
+            command.session().suspendUntilReplied();
         }
         switch (command.routingMode()) {
             case KEYED, SPLIT, ANY, CHANNEL -> backend.send(command, ReplyMerger::join);

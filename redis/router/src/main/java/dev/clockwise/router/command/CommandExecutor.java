@@ -25,7 +25,7 @@ import java.util.function.Function;
 
 /**
  * Runs each attempt of a command against the current backend, and queues commands that must be retried or are held
- * (paused, for example during a resharding cutover).
+ * (for example during a resharding cutover).
  *
  * <p>While a command is queued, no further requests of its client are served. The command resumes only when the
  * client's other commands have completed or are also queued. This preserves each client's command order without
@@ -112,7 +112,7 @@ final class CommandExecutor {
         waiting.computeIfAbsent(client, unused -> new TreeSet<>(Comparator.comparingLong(Command::sequence)))
                 .add(command);
         command.pending().whenDropped(() -> remove(client, command));
-        command.session().pauseUntilReplied();
+        command.session().suspendUntilReplied();
     }
 
     private void remove(RedisClient client, Command command) {

@@ -235,7 +235,7 @@ public final class RedisCommands {
 
         /**
          * The routing table generation of the client's last request. A queued request may be sent under a later
-         * generation, but the client is paused until that request completes.
+         * generation, but the client is suspended until that request completes.
          */
         private long lastGeneration;
 

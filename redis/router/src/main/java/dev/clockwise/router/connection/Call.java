@@ -128,7 +128,7 @@ public abstract class Call {
     }
 
     /**
-     * Returns whether the connection must pause before it reads more of this call's reply. May instead abandon the
+     * Returns whether the connection must wait before it reads more of this call's reply. May instead abandon the
      * call, by postponing it or disconnecting its client.
      *
      * @param sent this call, or the attempt that was sent for it

@@ -33,7 +33,7 @@ final class CallQueue implements PendingCalls.Listener {
     private boolean down;
 
     /** Whether calls are waiting for a failover to finish. */
-    private boolean paused;
+    private boolean quiesced;
 
     /** Whether the channel is about to be replaced by one to another address. */
     private boolean draining;
@@ -55,7 +55,7 @@ final class CallQueue implements PendingCalls.Listener {
     private final Runnable onExpiry;
     private long reservedBytes;
 
-    /** When the oldest sent call became the oldest, or when reading was last paused for it. */
+    /** When the oldest sent call became the oldest, or when reading was last delayed for it. */
     private long replyDueSinceNanos;
 
     private @Nullable NodeLink link;
@@ -123,8 +123,8 @@ final class CallQueue implements PendingCalls.Listener {
         return down;
     }
 
-    void setPaused(boolean paused) {
-        this.paused = paused;
+    void setQuiesced(boolean quiesced) {
+        this.quiesced = quiesced;
     }
 
     void setDraining(boolean draining) {
@@ -136,8 +136,8 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     /** A call that depends on the server-side state of an exclusive connection cannot wait for the next channel. */
-    private boolean isPaused() {
-        return paused || (draining && !(exclusive && stateful));
+    private boolean isQuiesced() {
+        return quiesced || (draining && !(exclusive && stateful));
     }
 
     boolean isStateful() {
@@ -149,11 +149,11 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     boolean hasProgressedSince(long nanos) {
-        return link != null && (link.isReadPaused() || link.lastReadNanos() - nanos > 0);
+        return link != null && (link.isReadDelayed() || link.lastReadNanos() - nanos > 0);
     }
 
     boolean isWritable() {
-        if (!serving || isPaused() || guard.isWaiting() || transactions().isProbing()) {
+        if (!serving || isQuiesced() || guard.isWaiting() || transactions().isProbing()) {
             return calls.waitingBytes() < HIGH_WATER_MARK_BYTES && calls.waitingCount() < HIGH_WATER_MARK_CALLS;
         }
         // A server keeps accepting requests while the router is not reading its replies.
@@ -165,7 +165,7 @@ final class CallQueue implements PendingCalls.Listener {
     /** Returns the channel on which a new call would be written at once, or null if the call would wait or fail. */
     @Nullable
     NodeLink readyChannel() {
-        boolean ready = serving && !closed && !down && !isPaused() && !guard.mustWait();
+        boolean ready = serving && !closed && !down && !isQuiesced() && !guard.mustWait();
         return ready && !transactions().isProbing() ? link : null;
     }
 
@@ -203,7 +203,7 @@ final class CallQueue implements PendingCalls.Listener {
             call.fail(errors.outOfMemory(call.size()));
         } else if (serving
                 && link != null
-                && !isPaused()
+                && !isQuiesced()
                 && !guard.mustWait()
                 && !transactions().blocks(call)) {
             send(link, call);
@@ -276,7 +276,7 @@ final class CallQueue implements PendingCalls.Listener {
 
     /** Sends the waiting calls. If they must wait for a probe, {@code resume} runs after it. */
     void sendWaiting(NodeLink channel, Runnable resume) {
-        while (calls.waitingCount() > 0 && !isPaused() && !channel.isClosed()) {
+        while (calls.waitingCount() > 0 && !isQuiesced() && !channel.isClosed()) {
             if (transactions().blocks(calls.firstWaiting())) {
                 transactions().probe(calls, probe -> sendAhead(channel, probe), resume);
                 break;
@@ -343,8 +343,8 @@ final class CallQueue implements PendingCalls.Listener {
         resumeSendersIfWritable();
     }
 
-    /** See {@link NodeLink.Listener#mustPauseReading}. A pause does not count toward the reply timeout. */
-    boolean mustPauseReading(NodeLink from, long incomingBytes) {
+    /** See {@link NodeLink.Listener#mustDelayReading}. A read delay does not count toward the reply timeout. */
+    boolean mustDelayReading(NodeLink from, long incomingBytes) {
         Call oldest = calls.peekSent();
         if (oldest == null || oldest.maxBlockNanos() > 0) {
             return false;
@@ -352,7 +352,7 @@ final class CallQueue implements PendingCalls.Listener {
         if (oldest.mustDelayReply(oldest, incomingBytes)) {
             replyDueSinceNanos = LoopClock.nanoTime(dialer.loop());
             if (!exclusive) {
-                name.onReadPaused(rename -> sendAhead(from, rename));
+                name.onReadDelayed(rename -> sendAhead(from, rename));
             }
             return true;
         }

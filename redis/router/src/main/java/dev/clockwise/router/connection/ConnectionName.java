@@ -27,10 +27,10 @@ public final class ConnectionName {
     /** The version at which an interrupted handshake was last retried. */
     private long lastRetryVersion = NO_VERSION;
 
-    /** Whether the name tells the mover that some replies are delayed by a pause. */
+    /** Whether the name tells the mover that some replies are delayed. */
     private boolean delayed;
 
-    private boolean pausedSinceRename;
+    private boolean delayedSinceRename;
 
     /** Creates a name. {@code retryLater} runs if the node answers a rename with BUSY. */
     ConnectionName(String prefix, LongSupplier currentVersion, Runnable retryLater) {
@@ -81,18 +81,18 @@ public final class ConnectionName {
         return sentVersion != NO_VERSION && previous < lastRetryVersion;
     }
 
-    /** Marks the name as delayed, until a rename has been answered without a pause in between. */
-    void onReadPaused(Consumer<Call> send) {
-        pausedSinceRename = true;
+    /** Marks the name as delayed, until a rename has been answered without a read delay in between. */
+    void onReadDelayed(Consumer<Call> send) {
+        delayedSinceRename = true;
         if (!delayed && sentVersion != NO_VERSION) {
             updateDelayMark(send);
         }
     }
 
     private void updateDelayMark(Consumer<Call> send) {
-        boolean marks = pausedSinceRename;
+        boolean marks = delayedSinceRename;
         delayed = marks;
-        pausedSinceRename = false;
+        delayedSinceRename = false;
         send.accept(new InternalCall(
                 InternalCall.encode("CLIENT", "SETNAME", nameFor(sentVersion)),
                 reply -> {

@@ -203,15 +203,15 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         state = State.CONNECTING;
         if (tracker != null) {
-            queue.setPaused(tracker.register(this, dialer.loop()));
+            queue.setQuiesced(tracker.register(this, dialer.loop()));
         }
         latestLink = dialer.dial(errors.address(), protocol, this, forClient);
     }
 
     @Override
-    public void setPaused(boolean paused) {
-        queue.setPaused(paused);
-        if (!paused && state == State.READY && link != null) {
+    public void setQuiesced(boolean quiesced) {
+        queue.setQuiesced(quiesced);
+        if (!quiesced && state == State.READY && link != null) {
             serveWhenSafe(link);
         }
     }
@@ -290,8 +290,8 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     @Override
-    public boolean mustPauseReading(NodeLink from, long incomingBytes) {
-        return queue.mustPauseReading(from, incomingBytes);
+    public boolean mustDelayReading(NodeLink from, long incomingBytes) {
+        return queue.mustDelayReading(from, incomingBytes);
     }
 
     @Override

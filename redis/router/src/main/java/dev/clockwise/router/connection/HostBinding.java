@@ -132,7 +132,7 @@ final class HostBinding {
 
     /**
      * Stops connections from sending to an address. If {@code awaitReplies} is set, also unblocks their commands and
-     * waits for their replies, but only for half the reply timeout, so that the paused calls do not time out.
+     * waits for their replies, but only for half the reply timeout, so that the queued calls do not time out.
      */
     CompletableFuture<Void> drainAll(List<HostBinding> bindings, String address, boolean awaitReplies) {
         long deadlineNanos = LoopClock.nanoTime(loop)

@@ -174,7 +174,7 @@ public final class NodeConnection {
         return calls.hasBlockingCall();
     }
 
-    /** Returns whether the node has sent data since the given time, or the router has paused reading from it. */
+    /** Returns whether the node has sent data since the given time, or the router has delayed reading from it. */
     public boolean hasProgressedSince(long nanos) {
         return queue.hasProgressedSince(nanos);
     }
@@ -205,7 +205,7 @@ public final class NodeConnection {
     }
 
     /**
-     * Returns whether the connection can accept more calls. If not, senders should pause until {@link #whenWritable}
+     * Returns whether the connection can accept more calls. If not, senders should wait until {@link #whenWritable}
      * fires.
      */
     public boolean isWritable() {

@@ -55,11 +55,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         void onPush(NodeLink link, ByteBuf message);
 
         /**
-         * Returns whether to leave further input in the socket. Called after each read, and polled during a pause.
+         * Returns whether to leave further input in the socket. Called after each read, and polled during a read delay.
          *
          * @param incomingBytes the further memory that the next reply is known to need
          */
-        default boolean mustPauseReading(NodeLink link, long incomingBytes) {
+        default boolean mustDelayReading(NodeLink link, long incomingBytes) {
             return false;
         }
 
@@ -72,7 +72,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** The number of leading bytes that are kept when a message is dropped, to identify its Pub/Sub channel. */
     private static final int DROPPED_PREFIX_BYTES = 1 << 10;
 
-    private static final long PAUSE_POLL_MILLIS = 1;
+    private static final long DELAY_POLL_MILLIS = 1;
 
     private final Listener listener;
     private final WriteBatcher writeBatcher;
@@ -92,7 +92,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private @Nullable LoadedScripts loadedScripts;
     private boolean closed;
-    private boolean paused;
+    private boolean delayed;
 
     private long lastReadNanos;
     private long callCount;
@@ -145,8 +145,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return outgoing == null || outgoing.isWritable();
     }
 
-    boolean isReadPaused() {
-        return paused;
+    boolean isReadDelayed() {
+        return delayed;
     }
 
     boolean isClosed() {
@@ -224,22 +224,22 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             dropReply();
         }
         account.setUsage(unread.capacity());
-        if (!paused) {
-            updatePause(context);
+        if (!delayed) {
+            updateReadDelay(context);
         }
     }
 
-    private void updatePause(ChannelHandlerContext context) {
-        boolean wasPaused = paused;
-        paused = !closed
+    private void updateReadDelay(ChannelHandlerContext context) {
+        boolean wasDelayed = delayed;
+        delayed = !closed
                 && droppedPrefix == null
-                && listener.mustPauseReading(this, Math.max(0, reader.minFrameBytes() - unread.capacity()));
-        if (paused) {
-            Future<?> unused =
-                    context.executor().schedule(() -> updatePause(context), PAUSE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                && listener.mustDelayReading(this, Math.max(0, reader.minFrameBytes() - unread.capacity()));
+        if (delayed) {
+            Future<?> unused = context.executor()
+                    .schedule(() -> updateReadDelay(context), DELAY_POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
-        if (paused != wasPaused) {
-            context.channel().config().setAutoRead(!paused);
+        if (delayed != wasDelayed) {
+            context.channel().config().setAutoRead(!delayed);
         }
     }
 

@@ -8,10 +8,10 @@ public interface PrimaryTracker {
 
     /** A connection to the primary. Its methods are called in its own event loop. */
     interface FailoverListener {
-        /** Pauses or resumes sending during a failover. */
-        void setPaused(boolean paused);
+        /** Stops or resumes sending during a failover. */
+        void setQuiesced(boolean quiesced);
 
-        /** Called when another server has become the primary. This also ends a pause. */
+        /** Called when another server has become the primary. This also resumes sending. */
         void onPrimaryChanged();
     }
 

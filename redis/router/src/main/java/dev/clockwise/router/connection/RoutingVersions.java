@@ -14,7 +14,7 @@ public interface RoutingVersions {
     long current(Node node);
 
     /**
-     * Returns whether a command routed with an older version would still be sent to this node, without being paused by
+     * Returns whether a command routed with an older version would still be sent to this node, without being held by
      * resharding.
      */
     default boolean stillRoutesTo(Node node, ByteBuf frame) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pauses a connection until the {@link InDoubtConnections} to its server are dead, so that a delayed write cannot
+ * Quiesces a connection until the {@link InDoubtConnections} to its server are dead, so that a delayed write cannot
  * overwrite a newer one. Confined to one event loop.
  */
 final class StaleWriteGuard {

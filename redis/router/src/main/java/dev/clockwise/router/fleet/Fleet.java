@@ -304,7 +304,7 @@ public final class Fleet implements AutoCloseable {
             return;
         }
         if (next.holds()) {
-            publish(next); // publish before step 2, because the mover is waiting for this router to pause commands
+            publish(next); // publish before step 2, because the mover is waiting for this router to hold commands
         }
         // 2. Let each loop connect to the new nodes, for at most one second. Commands still use the current table. A
         // move needs this only once, when it starts.

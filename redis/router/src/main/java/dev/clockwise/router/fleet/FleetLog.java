@@ -25,7 +25,7 @@ public final class FleetLog implements FleetEvents {
     @Override
     public void onTopology(Revision revision) {
         if (revision.state() == Revision.State.HOLDING) {
-            return; // clients are paused for the cutover, so logging is left to MoveWaits, after the move
+            return; // commands are held for the cutover, so logging is left to MoveWaits, after the move
         }
         if (revision.state() == Revision.State.COPYING) {
             LOG.info(

@@ -69,7 +69,7 @@ public final class FleetLoop {
     /** Revalidates queued commands after a routing table change. */
     public interface RouteValidator {
         /**
-         * Returns whether the queued command still routes to this node and is not paused by resharding. Does not modify
+         * Returns whether the queued command still routes to this node and is not held by resharding. Does not modify
          * the frame.
          */
         boolean isStillValid(RoutingTable table, ByteBuf frame, Node node);

@@ -135,8 +135,7 @@ final class FleetState {
     }
 
     /**
-     * Marks this version's hold (the pause of commands on moving keys) as overdue, so that those commands fail instead
-     * of waiting.
+     * Marks this version's hold as overdue, so that held commands fail instead of waiting.
      */
     synchronized void markHoldOverdue(long version) {
         if (table.version() == version) {

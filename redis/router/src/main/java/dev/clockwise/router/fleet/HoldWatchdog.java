@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aborts a move whose hold (the pause of commands on moving keys) has passed its deadline, which usually means that the
- * mover has died. If the abort fails, held commands fail instead of waiting.
+ * Aborts a move whose hold has passed its deadline, which usually means that the mover has died. If the abort fails,
+ * held commands fail instead of waiting.
  *
  * <p>The deadline comes from another machine's clock, so the remaining time is clamped and then measured with the local
  * monotonic clock. Clock skew can abort a move early or late, but cannot lose a write. Confined to one event loop.

@@ -10,7 +10,7 @@ public final class MoveWaits {
     private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
 
     /**
-     * Delay between the end of a move and its log line, so that the commands paused for the cutover are sent and
+     * Delay between the end of a move and its log line, so that the commands held for the cutover are sent and
      * counted first.
      */
     private static final long LOG_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -26,14 +26,14 @@ public final class MoveWaits {
 
     MoveWaits() {}
 
-    /** Records that a move paused a command for the given time. */
+    /** Records that a move held a command for the given time. */
     public synchronized void add(long nanos) {
         commands++;
         latest.commands++;
         latest.longestNanos = Math.max(latest.longestNanos, nanos);
     }
 
-    /** Returns the total number of commands that moves have paused, excluding commands pipelined behind them. */
+    /** Returns the total number of commands that moves have held, excluding commands pipelined behind them. */
     public synchronized long commands() {
         return commands;
     }

@@ -204,7 +204,7 @@ public final class RoutingTable {
         return resolved.isNewerThan(other.resolved);
     }
 
-    /** Returns a copy in which the hold (the pause of commands on moving keys) has timed out. */
+    /** Returns a copy in which the hold has timed out. */
     RoutingTable asOverdue() {
         return new RoutingTable(resolved, placement, movingKeys, membership, ejected, returning, true);
     }
@@ -277,7 +277,7 @@ public final class RoutingTable {
     }
 
     /**
-     * Returns whether the pause of commands on moving keys has timed out, so that those commands fail instead of
+     * Returns whether the hold of commands on moving keys has timed out, so that those commands fail instead of
      * waiting.
      */
     public boolean isOverdue() {

@@ -14,7 +14,7 @@ public interface TableWatcher {
 
     /**
      * Prepares for an upcoming table. The router waits up to one second for the returned future before it uses the
-     * table. As an exception, a table that pauses commands takes effect before this method is called. During a move,
+     * table. As an exception, a table that holds commands takes effect before this method is called. During a move,
      * this method is called only for the first table, so implementations must also prepare for {@link
      * RoutingTable#afterMove}.
      */

@@ -18,7 +18,7 @@ public enum HealthCause {
     WRITE_QUORUM,
     /** A replica is not in sync, or a replica of a Redis Cluster has failed. */
     REPLICA_OUT_OF_SYNC,
-    /** A move has kept commands paused past its deadline. */
+    /** A move has kept commands held past its deadline. */
     MOVE_STUCK,
     /** The router cannot read, or has rejected, the current topology. */
     STALE_TOPOLOGY,

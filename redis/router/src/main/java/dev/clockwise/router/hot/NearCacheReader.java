@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Serves one event loop's reads of hot keys from the {@link NearCache}, with read-your-writes and monotonic reads per
  * client, which {@link ReadBarrier}s enforce. Confined to one event loop.
  *
- * <p>A read that waits for a fill pauses its client for a round trip, so only one read of a pipeline waits. The other
+ * <p>A read that waits for a fill suspends its client for a round trip, so only one read of a pipeline waits. The other
  * misses go to the node, and the cache is filled in the background. A client that never waited would keep advancing
  * its barriers, and would never return to the cache.
  */
@@ -42,7 +42,7 @@ public final class NearCacheReader {
         /** The barriers of the hot keys that the client last read from a node. */
         private final Map<HotKey, ReadBarrier> keyBarriers = new HashMap<>();
 
-        /** The sequence number of the last read that paused the client. */
+        /** The sequence number of the last read that suspended the client. */
         private long lastWaitSequence;
 
         /**
@@ -74,7 +74,7 @@ public final class NearCacheReader {
             }
         }
 
-        /** Returns whether a read may pause the client, and if so records that it does. */
+        /** Returns whether a read may suspend the client, and if so records that it does. */
         boolean tryWait(Command read) {
             boolean isAlreadyWaiting = read.sequence() == lastWaitSequence;
             boolean hasWaitedRecently = client.isInCurrentBatch(lastWaitSequence)

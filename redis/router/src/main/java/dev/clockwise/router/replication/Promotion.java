@@ -28,10 +28,10 @@ final class Promotion {
     private static final long TAKEOVER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(1_000, 64_000);
 
-    /** Maximum pause of writes during a promotion. After this time, any router may complete the promotion. */
-    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Maximum hold of writes during a promotion. After this time, any router may complete the promotion. */
+    private static final long MAX_HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Time allowed for in-flight writes to reach their replicas once all routers have paused new writes. */
+    /** Time allowed for in-flight writes to reach their replicas once all routers have held new writes. */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -230,11 +230,11 @@ final class Promotion {
     }
 
     /**
-     * Completes the promotion, which ends the pause of writes. This is safe at any time, because the pause only
+     * Completes the promotion, which ends the hold of writes. This is safe at any time, because the hold only
      * prevents OUTCOMEUNKNOWN errors.
      */
     private void promote(Membership membership, List<Member> joining, long nowNanos) {
-        if (nowNanos - progressAtNanos >= MAX_PAUSE_NANOS) {
+        if (nowNanos - progressAtNanos >= MAX_HOLD_NANOS) {
             publishInSync(membership, joining);
         } else if (ownsResync && !running) {
             running = true;

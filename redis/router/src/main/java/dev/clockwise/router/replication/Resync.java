@@ -282,7 +282,7 @@ public final class Resync {
             selectedCount -= batch.size();
             return copyWindow
                     .track(deleteLost(holder, batch).thenCompose(dropped -> copy(batch, true, this::readerFor)))
-                    .thenAccept(copiedBytes -> scheduler.pauseUntil(pacer.afterBatch(batch.size(), copiedBytes)));
+                    .thenAccept(copiedBytes -> scheduler.deferUntil(pacer.afterBatch(batch.size(), copiedBytes)));
         }
     }
 

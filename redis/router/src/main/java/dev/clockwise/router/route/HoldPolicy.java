@@ -7,7 +7,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.HealthCause;
 
 /**
- * The key policy that holds (briefly pauses) commands during resharding. During the cutover, all commands on moving
+ * The key policy that briefly holds commands during resharding. During the cutover, all commands on moving
  * keys wait. This includes reads, because another router may already be using the new topology. While a big key is
  * being copied, only its writes wait. Thread-safe.
  */

@@ -39,7 +39,7 @@ final class SentinelGroup implements PrimaryTracker {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MIN_QUERY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long STRAGGLER_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long MAX_QUIESCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
      * Number of consecutive polls in which a majority must report another primary with an old epoch before the router
@@ -69,8 +69,8 @@ final class SentinelGroup implements PrimaryTracker {
 
     private volatile @Nullable Server primary;
     private boolean polling;
-    private boolean paused;
-    private long latestPauseId;
+    private boolean quiesced;
+    private long latestQuiesceId;
 
     private long queriedAtNanos;
     private int outvotedPolls;
@@ -96,7 +96,7 @@ final class SentinelGroup implements PrimaryTracker {
             polling = true;
             pollLater();
         }
-        return paused;
+        return quiesced;
     }
 
     @Override
@@ -337,9 +337,9 @@ final class SentinelGroup implements PrimaryTracker {
             queryAll();
         } else if (text.startsWith("master " + address.name() + " ")) {
             if (channel.equals("+failover-state-select-slave")) {
-                startPause();
+                quiesce();
             } else if (channel.startsWith("-failover-abort-")) {
-                endPause(latestPauseId);
+                resume(latestQuiesceId);
             }
         } else if (channel.equals(SUBSCRIBE_REJECTED_EVENT) && !warned) {
             warned = true;
@@ -351,21 +351,21 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     /**
-     * Pauses commands during a failover. For about a second, the old primary would acknowledge writes that the new
-     * primary never receives.
+     * Quiesces the connections during a failover. For about a second, the old primary would acknowledge writes that the
+     * new primary never receives.
      */
-    private synchronized void startPause() {
-        long pauseId = ++latestPauseId;
-        paused = true;
-        notifyListeners(listener -> listener.setPaused(true));
-        schedule(MAX_PAUSE_NANOS, () -> endPause(pauseId));
+    private synchronized void quiesce() {
+        long quiesceId = ++latestQuiesceId;
+        quiesced = true;
+        notifyListeners(listener -> listener.setQuiesced(true));
+        schedule(MAX_QUIESCE_NANOS, () -> resume(quiesceId));
         LOG.info("the Sentinels have started a failover of {}: pausing its commands", address);
     }
 
-    private synchronized void endPause(long pauseId) {
-        if (paused && pauseId == latestPauseId) {
-            paused = false;
-            notifyListeners(listener -> listener.setPaused(false));
+    private synchronized void resume(long quiesceId) {
+        if (quiesced && quiesceId == latestQuiesceId) {
+            quiesced = false;
+            notifyListeners(listener -> listener.setQuiesced(false));
             LOG.warn("the failover of {} did not complete: sending commands to {} again", address, primary);
         }
     }
@@ -374,7 +374,7 @@ final class SentinelGroup implements PrimaryTracker {
         Server before = primary;
         primary = newPrimary;
         if (before != null && !before.equals(newPrimary)) {
-            paused = false;
+            quiesced = false;
             notifyListeners(FailoverListener::onPrimaryChanged);
             LOG.info("the primary of {} is now {} (was {})", address, newPrimary, before);
         }

@@ -85,7 +85,7 @@ class BatchSchedulerTest {
 
     @Test
     void rateLimitCausesNoBursts() {
-        assertThat(scheduler.run(() -> sendBatch().thenRun(() -> scheduler.pauseUntil(completeAfterMicros(50_000)))))
+        assertThat(scheduler.run(() -> sendBatch().thenRun(() -> scheduler.deferUntil(completeAfterMicros(50_000)))))
                 .isNotDone();
         advanceMillis(500);
         // Each batch is followed by a pause of 50 ms.

@@ -12,9 +12,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.local.LocalRedis;
 import dev.clockwise.router.Router;
-import dev.clockwise.router.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheOptions;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.router.testing.TransactionPipeline;
@@ -79,7 +79,7 @@ class ClusterRoutingTest {
         // The source owns the first third of the 16,384 slots, which includes 0 to 5000.
         do {
             tag = "{t" + nextTagNumber++ + "}";
-        } while (ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
+        } while (KeyOwners.slot(tag.getBytes(StandardCharsets.UTF_8)) > 5000);
         slot = new Slots(tag, source, target);
         client = router.openClient();
     }
@@ -394,7 +394,7 @@ class ClusterRoutingTest {
      */
     @Test
     void commandIsRetriedWhenANodeReportsAnUnservedSlot() throws IOException {
-        int slotNumber = ClusterPlanner.slot(tag.getBytes(StandardCharsets.UTF_8));
+        int slotNumber = KeyOwners.slot(tag.getBytes(StandardCharsets.UTF_8));
         long errorsBefore = number(source, "INFO errorstats", "errorstat_CLUSTERDOWN:count=");
         ask(source, "CLUSTER DELSLOTS " + slotNumber);
         send(client, "INCR #n");

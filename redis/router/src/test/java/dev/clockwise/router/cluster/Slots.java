@@ -4,7 +4,7 @@ import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.router.cluster.routing.ClusterPlanner;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +22,7 @@ final class Slots {
         this.key = key;
         this.from = from;
         this.to = to;
-        this.slot = ClusterPlanner.slot(key.getBytes(StandardCharsets.UTF_8));
+        this.slot = KeyOwners.slot(key.getBytes(StandardCharsets.UTF_8));
     }
 
     static String ask(LocalRedis server, String line) throws IOException {

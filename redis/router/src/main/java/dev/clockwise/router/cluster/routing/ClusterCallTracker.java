@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * parked until it can be retried. Confined to the client's event loop.
  *
  * <ol>
- *   <li>After a redirect, the client is paused until all its earlier requests have been answered.
+ *   <li>After a redirect, the client is suspended until all its earlier requests have been answered.
  *   <li>When nothing is in flight, parked calls are resent in order. All calls for one slot go to the same node.
  *       On a migrating slot, a call waits for earlier multi-key calls on its keys.
  *   <li>A call is not resent if a later call on one of its keys may have been executed, unless both are reads.
@@ -70,7 +70,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
     /** Sends a call whose keys are in one slot, or one node's part of a broadcast command. */
     void send(RoutePlanner planner, Command command, Node node, Call call) {
         if (isOrderedWithAllKeys(command.spec()) && !redirects.failoverWait().isZero()) {
-            client.session().pauseUntilReplied(); // a later command could otherwise overtake a retry of this one
+            client.session().suspendUntilReplied(); // a later command could otherwise overtake a retry of this one
         }
         send(new SlotCall(planner, command, call, ++lastSequence, node, null, false));
     }
@@ -210,7 +210,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             }
             readKeys();
             park();
-            client.session().pauseUntilReplied();
+            client.session().suspendUntilReplied();
             return true;
         }
 

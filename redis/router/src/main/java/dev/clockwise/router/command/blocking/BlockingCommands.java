@@ -54,7 +54,7 @@ public final class BlockingCommands {
         ClientSession session = command.session();
         byte[][] arguments = new byte[command.request().argumentCount()][];
         Arrays.setAll(arguments, i -> ByteBufUtil.getBytes(command.request().argument(i)));
-        session.pauseUntilReplied();
+        session.suspendUntilReplied();
         long now = loop.nanoTime();
         if (command.blockedAtNanos().isEmpty()) {
             command.blockedAtNanos(now);

@@ -184,7 +184,7 @@ public final class KeyListing {
         List<KeySearch> searches = planner.nodesWithAllKeys().stream()
                 .map(node -> new KeySearch(node, ScanCursor.ofKeys(), backend.scanner(command.client(), node)))
                 .toList();
-        command.session().pauseUntilReplied();
+        command.session().suspendUntilReplied();
         List<CompletableFuture<Value>> candidates = searches.stream()
                 .map(node -> CallClient.over(call -> backend.sendRead(command, node.node(), call))
                         .execute("RANDOMKEY"))

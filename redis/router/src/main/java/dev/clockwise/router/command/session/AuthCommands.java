@@ -107,7 +107,7 @@ public final class AuthCommands {
         }
     }
 
-    /** Verifies a password, possibly on another thread. The client is paused until the result is known. */
+    /** Verifies a password, possibly on another thread. The client is suspended until the result is known. */
     private void authenticate(RedisClient client, Command command, String user, byte[] password, Runnable onSuccess) {
         if (!authenticator.isAuthRequired()) { // behave like Redis without a password
             if (user.equals(Authenticator.DEFAULT_USER)) {
@@ -125,7 +125,7 @@ public final class AuthCommands {
                 loop.execute(() -> onAuthResult(client, command, user, result, onSuccess));
             }
         });
-        command.session().pauseUntilReplied();
+        command.session().suspendUntilReplied();
     }
 
     private void onAuthResult(

@@ -82,7 +82,7 @@ public final class LocalCommands {
 
     private static void reset(RedisClient client, Command command) {
 
-        client.session().pauseUntilReplied();
+        client.session().suspendUntilReplied();
         client.transaction().reset();
 
         client.switchProtocol(RespWriter.RESP2);

@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's WATCH, MULTI and EXEC state. Confined to one event loop.
  *
- * <p>Commands are queued in the router and sent as one call at EXEC, usually on a shared connection and without pausing
- * the client. The transaction therefore goes to the node that owns its keys at that time, and a slow client cannot delay
- * resharding. Only WATCH keeps state on a node. A watched key that moves is treated as modified.
+ * <p>Commands are queued in the router and sent as one call at EXEC, usually on a shared connection and without
+ * suspending the client. The transaction therefore goes to the node that owns its keys at that time, and a slow client
+ * cannot delay resharding. Only WATCH keeps state on a node. A watched key that moves is treated as modified.
  */
 public final class Transaction {
 
@@ -190,7 +190,7 @@ public final class Transaction {
         node = target;
         body.addKeys(watched);
         watch.start(connection, planner.table().version(), client.session().database());
-        client.session().pauseUntilReplied();
+        client.session().suspendUntilReplied();
         connection.watch(
                 command,
                 reply -> handleWatchRedirect(
@@ -367,7 +367,7 @@ public final class Transaction {
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
         if (parts.get(0).connection() != null) {
-            client.session().pauseUntilReplied();
+            client.session().suspendUntilReplied();
         }
         backend.sendTransaction(exec, parts);
     }
@@ -390,7 +390,7 @@ public final class Transaction {
      */
     private void cancel(Command command) {
         if (watch.connection() != null) {
-            client.session().pauseUntilReplied();
+            client.session().suspendUntilReplied();
         }
         watch.releaseConnection(() -> command.reply("OK"));
         reset();

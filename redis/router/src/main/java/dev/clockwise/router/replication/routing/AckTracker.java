@@ -89,7 +89,7 @@ final class AckTracker implements ClientContext.Attachment {
                     pendingWrites > 0 ? 0 : acknowledgedReplicas(loop.table().membership()));
             return;
         }
-        command.session().pauseUntilReplied();
+        command.session().suspendUntilReplied();
         Future<?> timer = loop.eventLoop()
                 .schedule(
                         () -> {

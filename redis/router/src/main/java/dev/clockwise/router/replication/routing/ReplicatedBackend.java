@@ -174,7 +174,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
                         command.session().connection(nodeOfKey.apply(i)), membership, keys.get(i), copies);
             }
             if (!replicator.hasSpareCapacity()) {
-                command.session().pauseUntilReplied(); // the rest of the pipeline could overflow the backlog
+                command.session().suspendUntilReplied(); // the rest of the pipeline could overflow the backlog
             }
         }
     }

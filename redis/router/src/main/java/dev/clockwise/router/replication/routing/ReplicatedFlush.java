@@ -79,7 +79,7 @@ final class ReplicatedFlush implements Replicator.Callback {
                             .error("a node is down, and has not been failed over: nothing was deleted")
                             .withRemedy("see the router's log"));
         }
-        command.session().pauseUntilReplied();
+        command.session().suspendUntilReplied();
         scan();
     }
 

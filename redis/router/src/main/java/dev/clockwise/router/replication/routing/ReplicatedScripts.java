@@ -78,7 +78,7 @@ public final class ReplicatedScripts {
 
     /**
      * Looks up the command's unknown script on the nodes, where another router may have registered it. Throws
-     * {@link HeldException} to pause the command until the lookup completes.
+     * {@link HeldException} to hold the command until the lookup completes.
      */
     void resolveScripts(Command command, Membership membership) {
         String name = command.spec().name();
