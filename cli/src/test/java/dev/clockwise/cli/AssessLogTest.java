@@ -141,6 +141,13 @@ class AssessLogTest {
     }
 
     @Test
+    void probesOfStockClientsAreNotReported() {
+        CommandRun run = run(log(SAFE + "CLIENT CAPA redirect;CLUSTER NODES;CLIENT MAINT_NOTIFICATIONS ON"));
+        assertThat(run.text()).doesNotContain("CLIENT", "CLUSTER");
+        assertThat(run.code()).isZero();
+    }
+
+    @Test
     void settingsAndUnsupportedCommandsAreReported() {
         CommandRun run =
                 run(log(SAFE + "MULTI;SET a:1 v;EXPIRE a:2 9;EXEC;PUBSUB NUMSUB c;WAIT 1 0;MULTI;FLUSHDB;EXEC"));

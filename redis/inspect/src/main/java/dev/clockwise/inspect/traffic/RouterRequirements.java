@@ -2,6 +2,7 @@ package dev.clockwise.inspect.traffic;
 
 import dev.clockwise.Topology;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.command.ClientProbes;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.command.Refusal;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -73,7 +75,7 @@ public final class RouterRequirements {
         }
         unixSocket |= line.client().startsWith("unix:");
         largestValue = Math.max(largestValue, line.longestWord());
-        if (refusal != null) {
+        if (refusal != null && !ClientProbes.contains(spec.name())) {
             reject(Operation.displayName(spec.name()), refusal.reasonAndRemedy());
         }
         if (!client.equals(line.client()) || spec.name().equals("multi")) {
@@ -91,7 +93,8 @@ public final class RouterRequirements {
 
     void addUnknown(MonitorLine line) {
         addDatabase(line.database());
-        if (unknown.size() < MAX_ENTRIES) {
+        String subcommand = line.command() + "|" + line.word(1).toLowerCase(Locale.ROOT);
+        if (!ClientProbes.contains(subcommand) && unknown.size() < MAX_ENTRIES) {
             unknown.add(Operation.displayName(line.command()));
         }
     }
@@ -120,7 +123,9 @@ public final class RouterRequirements {
     /** Adds {@code INFO commandstats}, which includes rare commands and those that MONITOR hides. */
     public void addStatistics(InfoReply statistics) {
         for (CommandSpec spec : CommandTable.redis7().specs()) {
-            if (statistics.has("cmdstat_" + spec.name()) && !SERVER_COMMANDS.contains(spec.name())) {
+            if (statistics.has("cmdstat_" + spec.name())
+                    && !SERVER_COMMANDS.contains(spec.name())
+                    && !ClientProbes.contains(spec.name())) {
                 exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
                 if (spec.routingMode() == RoutingMode.REFUSED || spec.name().equals("config|set")) {
                     calledEarlier.add(Operation.displayName(spec.name()));

@@ -1,12 +1,20 @@
 package dev.clockwise.router.rejection;
 
+import dev.clockwise.Sharding;
+import dev.clockwise.Topology;
 import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,37 +24,69 @@ public final class RejectionMeter {
     /** How long a rejection is recent. */
     public static final Duration WINDOW = Duration.ofMinutes(5);
 
+    /** How long a rejection stays in the {@link #history}. */
+    private static final Duration HISTORY = Duration.ofDays(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(RejectionMeter.class);
     private static final long SAMPLE_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final String NO_PREFIX = "";
+    private static final Comparator<Series> BY_URGENCY = Comparator.comparing((Series each) -> each.reason.severity())
+            .thenComparingLong(each -> -each.count)
+            .thenComparing(Series::command);
 
     /** The rejections of one command for one reason, since the router started. */
     public record Series(
-            Reason reason, String command, long count, long lastNanos, Example example, long sampledNanos) {}
+            Reason reason, String command, long count, long lastNanos, Example example, long sampledNanos) {
+        private Series plus(Series other) {
+            Series latest = other.lastNanos - lastNanos > 0 ? other : this;
+            return new Series(
+                    reason, command, count + other.count, latest.lastNanos, latest.example, latest.sampledNanos);
+        }
+
+        private boolean isWithin(Duration age, long nowNanos) {
+            return nowNanos - lastNanos < age.toNanos();
+        }
+    }
+
+    /** A series with the remedy for all of its remaining causes. The remedy is null if the topology has removed them. */
+    public record HistoryEntry(Series series, @Nullable Remedy remedy) {}
 
     private record Key(Reason reason, String command) {}
 
-    private final Map<Key, Series> series = new ConcurrentHashMap<>();
+    /** Each series in one part for each shard prefix that has caused it, because prefixes are unsharded individually. */
+    private final Map<Key, Map<String, Series>> partsByKey = new ConcurrentHashMap<>();
 
-    /** Counts an error. Its command must be a name from the command table, which bounds the number of series. */
+    /** Counts an error. The command table and the topology's shard prefixes bound the memory. */
     public void record(RouterError error, String client, long nowNanos) {
         Reason reason = error.reason();
         String command = error.command();
-        series.compute(new Key(reason, command), (key, old) -> {
-            long count = old == null ? 1 : old.count + 1;
-            if (old != null && nowNanos - old.sampledNanos < SAMPLE_INTERVAL_NANOS) {
-                return new Series(reason, command, count, nowNanos, old.example, old.sampledNanos);
+        Map<String, Series> parts = partsByKey.computeIfAbsent(new Key(reason, command), key -> new TreeMap<>());
+        List<String> prefixes = error.remedy().prefixesToUnshard();
+        synchronized (parts) {
+            Example sample = null;
+            int increment = 1;
+            for (String prefix : prefixes.isEmpty() ? List.of(NO_PREFIX) : prefixes) {
+                Series old = parts.get(prefix);
+                long count = (old == null ? 0 : old.count) + increment;
+                increment = 0; // an error with several prefixes counts once
+                if (old != null && nowNanos - old.sampledNanos < SAMPLE_INTERVAL_NANOS) {
+                    parts.put(prefix, new Series(reason, command, count, nowNanos, old.example, old.sampledNanos));
+                } else {
+                    sample = Example.of(error, client);
+                    parts.put(prefix, new Series(reason, command, count, nowNanos, sample, nowNanos));
+                }
             }
-            Example example = Example.of(error, client);
-            log(
-                    reason,
-                    command,
-                    client,
-                    reason.label(),
-                    count,
-                    example.withoutKeys(),
-                    example.remedy().text());
-            return new Series(reason, command, count, nowNanos, example, nowNanos);
-        });
+            if (sample != null) {
+                log(
+                        reason,
+                        command,
+                        client,
+                        reason.label(),
+                        total(parts).count,
+                        sample.withoutKeys(),
+                        sample.remedy().text());
+            }
+        }
     }
 
     private static void log(Reason reason, Object... arguments) {
@@ -59,16 +99,60 @@ public final class RejectionMeter {
     }
 
     public List<Series> all() {
-        return List.copyOf(series.values());
+        return snapshot().map(RejectionMeter::total).toList();
     }
 
     /** Returns the series with a rejection within the {@link #WINDOW}, by severity and then by falling count. */
     public List<Series> recent(long nowNanos) {
-        return series.values().stream()
-                .filter(each -> nowNanos - each.lastNanos < WINDOW.toNanos())
-                .sorted(Comparator.comparing((Series each) -> each.reason.severity())
-                        .thenComparingLong(each -> -each.count)
-                        .thenComparing(Series::command))
+        return all().stream()
+                .filter(each -> each.isWithin(WINDOW, nowNanos))
+                .sorted(BY_URGENCY)
                 .toList();
+    }
+
+    /** Returns the series with a rejection within the last day, in the order of {@link #recent}. */
+    public List<HistoryEntry> history(long nowNanos, Topology current) {
+        return snapshot()
+                .map(parts -> new HistoryEntry(total(parts), remainingRemedy(parts, nowNanos, current)))
+                .filter(entry -> entry.series.isWithin(HISTORY, nowNanos))
+                .sorted(Comparator.comparing(HistoryEntry::series, BY_URGENCY))
+                .toList();
+    }
+
+    private static @Nullable Remedy remainingRemedy(Map<String, Series> parts, long nowNanos, Topology current) {
+        Sharding sharding = current.sharding().orElse(null);
+        Remedy remedy = null;
+        SortedSet<String> stillSharded = new TreeSet<>();
+        for (Map.Entry<String, Series> part :
+                parts.entrySet()) { // NO_PREFIX comes first, so unsharding takes precedence
+            String prefix = part.getKey();
+            Series series = part.getValue();
+            if (!series.isWithin(HISTORY, nowNanos)) {
+                continue;
+            }
+            if (prefix.equals(NO_PREFIX)) {
+                remedy = series.example.remedy();
+            } else if (sharding == null) { // all keys are sharded now
+                return remedy != null ? remedy : Remedy.afterColon(series.reason.defaultRemedy());
+            } else if (stillSharded.addAll(
+                    sharding.prefixes().stream().filter(prefix::startsWith).toList())) {
+                remedy = series.example.remedy().withPrefixesToUnshard(List.copyOf(stillSharded));
+            }
+        }
+        return remedy;
+    }
+
+    private Stream<Map<String, Series>> snapshot() {
+        return partsByKey.values().stream()
+                .<Map<String, Series>>map(parts -> {
+                    synchronized (parts) {
+                        return new TreeMap<>(parts);
+                    }
+                })
+                .filter(parts -> !parts.isEmpty());
+    }
+
+    private static Series total(Map<String, Series> parts) {
+        return parts.values().stream().reduce(Series::plus).orElseThrow();
     }
 }

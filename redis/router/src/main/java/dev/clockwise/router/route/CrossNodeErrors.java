@@ -8,11 +8,13 @@ import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +26,10 @@ public final class CrossNodeErrors {
     private static final int MAX_LISTED_KEYS = 4;
 
     private static final String DOC_HINT = "; docs/reference/frameworks.md has the setting for each framework";
+
+    /** The commands that the router does not split, but which a client can replace with one command for each key. */
+    private static final Pattern SEPARABLE =
+            Pattern.compile("b[lr]pop|bzpop(min|max)|b?[lz]mpop|xread(group)?|json\\.m[gs]et|ts\\.madd");
 
     private CrossNodeErrors() {}
 
@@ -41,7 +47,7 @@ public final class CrossNodeErrors {
                         .withKeys(locations, ")");
         Stream<byte[]> names = IntStream.range(0, keys.size()).mapToObj(i -> keys.copy(request, i));
         return new RefusedException(
-                error.withRemedy(remedy(table, names, ", or send a separate command for each key")));
+                error.withRemedy(remedy(table, names, alternative(spec, "a separate command for each key"))));
     }
 
     /** Returns the error for a command whose keys are not on its transaction's node. */
@@ -52,6 +58,14 @@ public final class CrossNodeErrors {
         String alternatives = ", set \"transactions: split\" for batches without WATCH, or use a pipeline without MULTI"
                 + " (redis-py: transaction=False)";
         return new RefusedException(ErrorPrefix.CROSSNODE.error(problem).withRemedy(remedy(table, keys, alternatives)));
+    }
+
+    /** Returns the end of a remedy that offers another way to send a command, or an empty string if there is none. */
+    public static String alternative(CommandSpec spec, String separateCommands) {
+        if (spec.routingMode() == RoutingMode.SPLIT) {
+            return ", or send it outside the transaction";
+        }
+        return SEPARABLE.matcher(spec.name()).matches() ? ", or send " + separateCommands : "";
     }
 
     /** Lists the first keys of a request, each followed by its location. */

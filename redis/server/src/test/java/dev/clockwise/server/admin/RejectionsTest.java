@@ -3,11 +3,16 @@ package dev.clockwise.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.Topology;
 import dev.clockwise.inspect.ReplicationBootstrap;
+import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
+import dev.clockwise.testkit.OtherServers;
+import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -102,6 +107,18 @@ class RejectionsTest {
 
         assertThat(counts(router))
                 .contains("unknown invalid 3", "cluster|nodes probe 1", "ping invalid 1", "get invalid 2");
+        assertWarns(router, false);
+    }
+
+    @Test
+    @Tag("long")
+    void capabilityProbeOfValkeyClientsRaisesNoWarning() throws Exception {
+        RedisServer valkey = fleet.add(RedisServer.start(OtherServers.valkey()));
+        fleet.writeTopology(Revision.of(Topology.of(RingRule.NATIVE, List.of(TestFleet.node("a", valkey.port())))));
+        ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), "");
+        TestClient client = router.openClient();
+        await().until(() -> client.call("CLIENT CAPA redirect").contains("is refused")); // once it has been discovered
+        assertThat(counts(router)).contains("client|capa probe 1");
         assertWarns(router, false);
     }
 

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /** The commands that stock clients try when they connect. A client continues if one fails, so that needs no warning. */
 public final class ClientProbes {
     private static final Pattern NAMES = Pattern.compile(
-            "hello|info|config\\|get|client\\|(id|setinfo|setname|maint_notifications)|(cluster|command)(\\|.*)?");
+            "hello|info|config\\|get|client\\|(id|capa|setinfo|setname|maint_notifications)|(cluster|command)(\\|.*)?");
 
     private ClientProbes() {}
 

@@ -44,10 +44,11 @@ public final class ClusterPlanner extends RoutePlanner {
     protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule rule) {
         if (routes.size() > 1 && !keys().areInOneSlot(request)) {
             String locations = CrossNodeErrors.listKeys(request, keys(), key -> " in " + keys().slot(request, key));
+            String advice = "give them the same {tag}" + CrossNodeErrors.alternative(spec, "one command per slot");
             throw new RefusedException(ErrorPrefix.CROSSSLOT
                     .error("keys of '" + spec.name() + "' are in several slots (")
                     .withKeys(locations, ")")
-                    .withRemedy(Remedy.afterColon("give them the same {tag}, or send one command per slot")));
+                    .withRemedy(Remedy.afterColon(advice)));
         }
     }
 
