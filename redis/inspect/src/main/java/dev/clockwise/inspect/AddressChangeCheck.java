@@ -2,6 +2,7 @@ package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
@@ -11,7 +12,6 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,24 +52,36 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
         }
         Stream<Node> targets = running.stream().flatMap(node -> next.topology().node(node.id()).stream());
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
-            Map<String, Verdict> before = read(factory, current, running.stream());
-            Map<String, Verdict> after = read(factory, next, targets.filter(reachable));
-            return running.stream()
-                    .filter(node -> {
-                        Verdict old = before.get(node.id());
-                        Verdict target = after.get(node.id());
-                        // Without a scheme, an unreadable server may not be Redis.
-                        return old == null
-                                ? next.replication().isPresent()
-                                        || String.valueOf(node.address()).startsWith("redis")
-                                : (isNeeded(old)
-                                        && (target == null
-                                                || !target.identity()
-                                                        .runId()
-                                                        .equals(old.identity().runId())));
-                    })
-                    .toList();
+            return findSeparated(
+                    read(factory, current, running),
+                    read(factory, next, targets.filter(reachable).toList()));
         }
+    }
+
+    /**
+     * Checks surveys of the current and the new addresses. A current server that failed counts as needed, and a new one
+     * that failed counts as another server.
+     */
+    List<Node> findSeparated(Survey<Verdict> before, Survey<Verdict> after) {
+        return nodes.stream()
+                .filter(node -> {
+                    Verdict old = before.answers().get(node);
+                    if (old == null) {
+                        // Without a scheme, an unreadable server may not be Redis.
+                        return before.failures().containsKey(node)
+                                && (next.replication().isPresent()
+                                        || String.valueOf(node.address()).startsWith("redis"));
+                    }
+                    return isNeeded(old)
+                            && next.topology()
+                                    .node(node.id())
+                                    .map(after.answers()::get)
+                                    .filter(target -> target.identity()
+                                            .runId()
+                                            .equals(old.identity().runId()))
+                                    .isEmpty();
+                })
+                .toList();
     }
 
     /** Returns the in-sync nodes that changes of address have taken off servers which still run. Blocks. */
@@ -94,11 +106,8 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
                 : old.isTrusted() && server.keys() != 0;
     }
 
-    private static Map<String, Verdict> read(NodeClientFactory factory, Revision revision, Stream<Node> nodes) {
-        Map<String, Verdict> byId = new HashMap<>();
-        new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of)
-                .checkEach(nodes.map(factory::newClient).toList())
-                .forEach((client, verdict) -> byId.put(client.node().id(), verdict));
-        return byId;
+    private static Survey<Verdict> read(NodeClientFactory factory, Revision revision, List<Node> nodes) {
+        return new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of)
+                .checkEach(nodes, factory::newClient);
     }
 }

@@ -1,10 +1,9 @@
 package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
-import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
@@ -18,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -114,23 +112,21 @@ public record ConnectedRouters(List<RouterEntry> entries, int respondingNodes, L
 
     private static ConnectedRouters query(
             Revision revision, List<Node> allNodes, UnaryOperator<NodeOptions> options, ClusterMembers members) {
-        Map<String, RouterEntry> routers = new ConcurrentHashMap<>();
-        Map<Node, String> problems = new ConcurrentHashMap<>();
-        try (NodeClientFactory clientFactory = NodeClientFactory.open(allNodes, revision.version(), options, members)) {
-            BlockingNodeClient.forEachConcurrently(allNodes, node -> {
-                try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                    parse(client.clients(), node, revision)
-                            .forEach((name, router) ->
-                                    routers.merge(name, router, (a, b) -> a.merge(b, a.connectedNodes() + 1)));
-                } catch (MoveException e) {
-                    problems.put(node, String.valueOf(e.getMessage()));
-                }
-            });
+        Survey<Map<String, RouterEntry>> survey;
+        try (NodeClientFactory factory = NodeClientFactory.open(allNodes, revision.version(), options, members)) {
+            survey = Survey.read(factory, allNodes, client -> parse(client.clients(), client.node(), revision));
+        }
+        Map<String, RouterEntry> routers = new TreeMap<>();
+        for (Map<String, RouterEntry> ofNode : survey.answers().values()) {
+            ofNode.forEach((name, router) -> routers.merge(name, router, (a, b) -> a.merge(b, a.connectedNodes() + 1)));
         }
         return new ConnectedRouters(
-                List.copyOf(new TreeMap<>(routers).values()),
-                allNodes.size() - problems.size(),
-                problems.values().stream().sorted().toList());
+                List.copyOf(routers.values()),
+                survey.answers().size(),
+                survey.failures().values().stream()
+                        .map(failure -> String.valueOf(failure.getMessage()))
+                        .sorted()
+                        .toList());
     }
 
     /** Returns the routers in one node's {@code CLIENT LIST} reply, by name. */

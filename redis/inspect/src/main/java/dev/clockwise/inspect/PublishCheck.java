@@ -7,18 +7,22 @@ import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.document.Feature;
-import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that the connected routers and the servers can serve a topology, before it is published. Read-only. */
 public final class PublishCheck {
@@ -40,6 +44,16 @@ public final class PublishCheck {
      */
     public record Result(
             List<String> routerRefusals, List<String> serverRefusals, List<String> risks, List<String> unchecked) {}
+
+    /** One server's facts. Those read before a {@code failure} count, because a refusal cannot be overridden. */
+    record Facts(
+            @Nullable String selectError,
+            List<Presence> routers,
+            List<Sample> samples,
+            @Nullable MoveException failure) {}
+
+    /** A sample of an added database: the number of keys scanned, and how many of them other servers own. */
+    record Sample(int database, long scanned, long misplaced) {}
 
     public PublishCheck(Topology current, Topology next) {
         newFeatures = Feature.introduced(current, next);
@@ -69,33 +83,76 @@ public final class PublishCheck {
     /** Queries some or all of {@link #nodesToAsk}. */
     public Result run(List<Node> nodes, UnaryOperator<NodeOptions> options) {
         if (nodes.isEmpty()) {
-            return new Result(List.of(), List.of(), List.of(), List.of());
+            return check(Survey.empty());
         }
-        Set<String> routers = new ConcurrentSkipListSet<>();
-        Set<String> servers = new ConcurrentSkipListSet<>();
-        Set<String> risks = new ConcurrentSkipListSet<>();
-        Set<String> unchecked = new ConcurrentSkipListSet<>();
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
-            BlockingNodeClient.forEachConcurrently(nodes, node -> {
-                boolean stays = next.nodes().contains(node);
-                try (BlockingNodeClient client = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
-                    if (stays && databases > 1) {
-                        checkServer(client, servers);
-                    }
-                    if (concernsRouters()) {
-                        Presence.parseAll(client.clients()).forEach(router -> checkRouter(router, routers));
-                    }
-                    if (addsDatabases && current.nodes().contains(node)) {
-                        checkAddedDatabases(factory, client, risks);
-                    }
-                } catch (MoveException e) {
-                    if (stays) {
-                        unchecked.add("could not check a server: " + e.getMessage());
-                    }
-                }
-            });
+            return check(Survey.read(factory, nodes, client -> read(factory, client)));
         }
-        return new Result(List.copyOf(routers), List.copyOf(servers), List.copyOf(risks), List.copyOf(unchecked));
+    }
+
+    private Facts read(NodeClientFactory factory, BlockingNodeClient client) {
+        // Selects the last database, because a server may deny CONFIG GET.
+        String selectError = databases > 1
+                        && next.nodes().contains(client.node())
+                        && client.send("SELECT", databases - 1) instanceof Value.Error error
+                ? error.text()
+                : null;
+        List<Presence> routers = List.of();
+        List<Sample> samples = new ArrayList<>();
+        try {
+            if (concernsRouters()) {
+                routers = Presence.parseAll(client.clients());
+            }
+            if (addsDatabases && current.nodes().contains(client.node())) {
+                client.await("INFO", client.async().info("keyspace"))
+                        .keysByDatabase()
+                        .subMap(current.databases(), databases)
+                        .forEach((database, keys) -> samples.add(sample(factory, client.node(), database)));
+            }
+            return new Facts(selectError, routers, samples, null);
+        } catch (MoveException e) {
+            return new Facts(selectError, routers, samples, e);
+        }
+    }
+
+    private Sample sample(NodeClientFactory factory, Node node, int database) {
+        Placement placement = RecentPlacements.of(current);
+        try (BlockingNodeClient client = new BlockingNodeClient(factory, node, database, Long.MAX_VALUE)) {
+            long misplaced = 0;
+            while (client.hasMoreKeys(SAMPLE_KEYS)) {
+                misplaced += client.nextKeys().stream()
+                        .map(key -> NodeClientFactory.hostAndPort(placement.owner(key)))
+                        .filter(owner -> !owner.equalsIgnoreCase(NodeClientFactory.hostAndPort(node)))
+                        .count();
+            }
+            return new Sample(database, client.scannedKeys(), misplaced);
+        }
+    }
+
+    /** Checks a survey. A server that failed is reported as unchecked, unless the change removes it. */
+    Result check(Survey<Facts> survey) {
+        Set<String> routers = new TreeSet<>();
+        Set<String> servers = new TreeSet<>();
+        Set<String> risks = new TreeSet<>();
+        Map<Node, MoveException> failures = new HashMap<>(survey.failures());
+        survey.answers().forEach((node, facts) -> {
+            facts.routers().forEach(router -> checkRouter(router, routers));
+            facts.samples().stream()
+                    .filter(sample -> sample.misplaced() > 0)
+                    .forEach(sample -> risks.add(describeMisplacedKeys(node, sample)));
+            if (facts.selectError() != null) {
+                servers.add(describeSelectError(node, facts.selectError()));
+            }
+            if (facts.failure() != null) {
+                failures.put(node, facts.failure());
+            }
+        });
+        failures.keySet().retainAll(next.nodes());
+        List<String> unchecked = failures.values().stream()
+                .map(failure -> "could not check a server: " + failure.getMessage())
+                .sorted()
+                .toList();
+        return new Result(List.copyOf(routers), List.copyOf(servers), List.copyOf(risks), unchecked);
     }
 
     private boolean concernsRouters() {
@@ -115,40 +172,18 @@ public final class PublishCheck {
         }
     }
 
-    /** Samples the added databases. Keys of other owners suggest an application that uses this server directly. */
-    private void checkAddedDatabases(NodeClientFactory factory, BlockingNodeClient server, Set<String> risks) {
-        Node node = server.node();
-        InfoReply keyspace = server.await("INFO", server.async().info("keyspace"));
-        for (int database :
-                keyspace.keysByDatabase().subMap(current.databases(), databases).keySet()) {
-            Placement placement = RecentPlacements.of(current);
-            try (BlockingNodeClient client = new BlockingNodeClient(factory, node, database, Long.MAX_VALUE)) {
-                long misplaced = 0;
-                while (client.hasMoreKeys(SAMPLE_KEYS)) {
-                    misplaced += client.nextKeys().stream()
-                            .map(key -> NodeClientFactory.hostAndPort(placement.owner(key)))
-                            .filter(owner -> !owner.equalsIgnoreCase(NodeClientFactory.hostAndPort(node)))
-                            .count();
-                }
-                if (misplaced > 0) {
-                    risks.add(
-                            "database " + database + " of " + AsyncNodeClient.describe(node)
-                                    + " has keys that other nodes own (" + misplaced + " of " + client.scannedKeys()
-                                    + " sampled), which routers would not serve and moves could delete or leave behind: copy that database elsewhere and empty it first");
-                }
-            }
-        }
+    /** Keys of other owners suggest an application that uses this server directly. */
+    private static String describeMisplacedKeys(Node node, Sample sample) {
+        return "database " + sample.database() + " of " + AsyncNodeClient.describe(node)
+                + " has keys that other nodes own (" + sample.misplaced() + " of " + sample.scanned()
+                + " sampled), which routers would not serve and moves could delete or leave behind: copy that database elsewhere and empty it first";
     }
 
-    /** Selects the last database, because a server may deny {@code CONFIG GET}. */
-    private void checkServer(BlockingNodeClient client, Set<String> refusals) {
-        if (client.send("SELECT", databases - 1) instanceof Value.Error error) {
-            refusals.add(AsyncNodeClient.describe(client.node()) + " refuses SELECT " + (databases - 1) + " ("
-                    + error.text() + "): "
-                    + (error.text().startsWith("NOPERM")
-                            ? "add +select to its ACL"
-                            : "set \"databases " + databases + "\" in its configuration, or use fewer databases"));
-        }
+    private String describeSelectError(Node node, String error) {
+        return AsyncNodeClient.describe(node) + " refuses SELECT " + (databases - 1) + " (" + error + "): "
+                + (error.startsWith("NOPERM")
+                        ? "add +select to its ACL"
+                        : "set \"databases " + databases + "\" in its configuration, or use fewer databases");
     }
 
     private static Stream<Node> activeServers(Topology topology) {

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.identity.ServerIdentity;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 /**
  * The topology versions that servers have seen, from their fences and their connected routers. A version is published
  * before any server sees it, so a store that is read afterward and has a lower one is behind. Immutable.
+ *
+ * <p>A server that does not answer is omitted, so that it cannot block its own replacement. The result can therefore
+ * prove that a store is behind, but not that it is current.
  */
 public record SeenVersions(List<Server> servers) {
 
@@ -73,12 +77,14 @@ public record SeenVersions(List<Server> servers) {
         }
         try (NodeClientFactory factory =
                 NodeClientFactory.unfenced(defaults -> options.apply(defaults).withReplyTimeout(TIMEOUT))) {
-            List<CompletableFuture<Optional<Server>>> replies = active.stream()
-                    .map(node -> read(factory.newClient(node)).exceptionally(noAnswer -> Optional.empty()))
-                    .toList();
-            return new SeenVersions(
-                    replies.stream().flatMap(reply -> reply.join().stream()).toList());
+            return of(Survey.collect(active, node -> read(factory.newClient(node))));
         }
+    }
+
+    /** Returns the evidence in a survey, in which a cluster member has an empty answer. */
+    static SeenVersions of(Survey<Optional<Server>> survey) {
+        return new SeenVersions(
+                survey.answers().values().stream().flatMap(Optional::stream).toList());
     }
 
     private static CompletableFuture<Optional<Server>> read(AsyncNodeClient client) {

@@ -44,14 +44,16 @@ public final class ServerAcceptance implements AutoCloseable {
         this.identities = new ServerIdentities(new IdentityVerifier(Instant.now()), revision, history);
     }
 
-    /** Checks the server against the other servers of the fleet, and fails if it must not be accepted. */
+    /**
+     * Checks the server against the other servers of the fleet, and fails if it must not be accepted or does not answer.
+     * The others need not answer: they only help to describe its data to the operator.
+     */
     public Verdict inspect() {
-        List<AsyncNodeClient> others = revision.topology().nodes().stream()
+        List<Node> others = revision.topology().nodes().stream()
                 .filter(other -> !other.equals(client.node()))
-                .map(factory::newClient)
                 .toList();
         Verdict first = client.await("INFO", identities.check(client.async()));
-        identities.checkEach(others);
+        identities.checkEach(others, factory::newClient);
         Verdict verdict = identities.decide(first, Purpose.ACCEPT);
         if (!verdict.identity().markReadable()) {
             throw new MoveException("the mark of " + AsyncNodeClient.describe(client.node()) + " cannot be read: "

@@ -1,7 +1,9 @@
 package dev.clockwise.inspect;
 
+import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
@@ -12,8 +14,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,23 +45,22 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
                 });
     }
 
-    /**
-     * Checks the servers together, so that a node without a mark is not trusted if the others have marks. Blocks.
-     *
-     * @return the verdict on each server that has answered
-     */
-    public Map<AsyncNodeClient, Verdict> checkAll(
-            NodeClientFactory factory, List<AsyncNodeClient> clients, Purpose purpose) {
-        Map<AsyncNodeClient, Verdict> verdicts = checkEach(clients);
+    /** Checks the servers together, so that a node without a mark is not trusted if the others have marks. Blocks. */
+    public Survey<Verdict> checkAll(NodeClientFactory factory, List<AsyncNodeClient> clients, Purpose purpose) {
+        Map<Node, AsyncNodeClient> byNode = new LinkedHashMap<>();
+        clients.forEach(client -> byNode.put(client.node(), client));
+        Function<Node, AsyncNodeClient> clientOf = node -> Objects.requireNonNull(byNode.get(node));
+        Survey<Verdict> survey = checkEach(byNode.keySet(), clientOf);
+        Map<Node, Verdict> verdicts = new LinkedHashMap<>(survey.answers());
         if (verdicts.values().stream()
                 .anyMatch(first -> first.isTrusted()
                         && isInTopology(first)
                         && !decide(first, purpose).isTrusted())) {
             factory.delay(RESTORE_WAIT_NANOS).join();
-            verdicts.putAll(checkEach(List.copyOf(verdicts.keySet())));
+            verdicts.putAll(checkEach(verdicts.keySet(), clientOf).answers());
         }
-        verdicts.replaceAll((client, first) -> decide(first, purpose));
-        return verdicts;
+        verdicts.replaceAll((node, first) -> decide(first, purpose));
+        return new Survey<>(verdicts, survey.failures());
     }
 
     /** Returns the verdict for a purpose on a server that {@link #check} has read. Blocks if it needs the history. */
@@ -75,15 +78,8 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
                         .anyMatch(member -> verdict.identity().hasLineageOf(member.incarnation()));
     }
 
-    Map<AsyncNodeClient, Verdict> checkEach(List<AsyncNodeClient> clients) {
-        Map<AsyncNodeClient, CompletableFuture<Verdict>> pending = new LinkedHashMap<>();
-        clients.forEach(client -> pending.put(client, check(client)));
-        Map<AsyncNodeClient, Verdict> verdicts = new LinkedHashMap<>();
-        pending.forEach((client, verdict) -> {
-            if (verdict.handle((result, error) -> error == null).join()) {
-                verdicts.put(client, verdict.join());
-            }
-        });
+    Survey<Verdict> checkEach(Collection<Node> nodes, Function<Node, AsyncNodeClient> clientOf) {
+        Survey<Verdict> verdicts = Survey.collect(nodes, node -> check(clientOf.apply(node)));
         verifier.learnFleetIds();
         return verdicts;
     }

@@ -236,12 +236,14 @@ public final class Audit implements AutoCloseable {
     private void excludeUnexpectedData(List<Server> all, ServerIdentities identities) {
         List<Server> reachable =
                 all.stream().filter(server -> server.runId != null).toList();
-        Map<AsyncNodeClient, Verdict> verdicts = identities.checkAll(
-                clientFactory,
-                reachable.stream().map(server -> server.client.async()).toList(),
-                Purpose.ACCEPT);
+        Map<Node, Verdict> verdicts = identities
+                .checkAll(
+                        clientFactory,
+                        reachable.stream().map(server -> server.client.async()).toList(),
+                        Purpose.ACCEPT)
+                .answers();
         for (Server server : reachable) {
-            Verdict verdict = verdicts.get(server.client.async());
+            Verdict verdict = verdicts.get(server.client.node());
             if (verdict == null || !verdict.isTrusted()) {
                 server.runId = null;
                 server.problem = verdict == null

@@ -35,7 +35,7 @@ public final class AofReplayCheck {
     }
 
     static Optional<PreflightFinding> check(String node, String server, InfoReply info, Function<String, Value> call) {
-        int version = ServerSurvey.versionNumber(info); // Valkey reports 7.2
+        int version = ServerFacts.versionNumber(info); // Valkey reports 7.2
         if (info.number("aof_enabled") != 1 || version < 700 || version >= 808) {
             return Optional.empty();
         }

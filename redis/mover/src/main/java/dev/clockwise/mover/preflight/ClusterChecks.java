@@ -81,8 +81,8 @@ public final class ClusterChecks {
             TargetCluster cluster,
             boolean claimed,
             Placement before,
-            List<ServerSurvey> sources,
-            List<ServerSurvey> targets) {
+            List<ServerFacts> sources,
+            List<ServerFacts> targets) {
         ClusterChecks checks = new ClusterChecks();
         long keys = targets.stream().mapToLong(target -> target.number("db0")).sum();
         if (claimed) {
@@ -129,7 +129,7 @@ public final class ClusterChecks {
                                 + "\" may be in different slots: rename them to share a {tag}"));
     }
 
-    private void checkRouters(List<ServerSurvey> sources, List<ServerSurvey> targets) {
+    private void checkRouters(List<ServerFacts> sources, List<ServerFacts> targets) {
         List<ClusterReadiness> ready =
                 sources.stream().flatMap(source -> source.readiness().stream()).toList();
         crossSlotRisk(ready).ifPresent(risk -> add(RISK, "cross-slot", risk));
@@ -154,8 +154,7 @@ public final class ClusterChecks {
                 "already uses the cluster, and the move could delete its writes: stop it until the move has finished");
     }
 
-    private static List<String> routerNames(
-            List<ServerSurvey> servers, Predicate<ConnectedRouters.RouterEntry> filter) {
+    private static List<String> routerNames(List<ServerFacts> servers, Predicate<ConnectedRouters.RouterEntry> filter) {
         return servers.stream()
                 .flatMap(server -> server.routers().stream())
                 .filter(filter)

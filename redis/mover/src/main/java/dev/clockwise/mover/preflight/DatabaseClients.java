@@ -27,7 +27,7 @@ final class DatabaseClients {
         String name = client.name().toString();
         long database = client.number("db");
         String user = "the direct client " + client.address();
-        if (ServerSurvey.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
+        if (ServerFacts.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
             user = "a client of router " + Formatting.escape(name.split(",", 2)[0]);
             Matcher announcement = ANNOUNCEMENT.matcher(name);
             if (announcement.matches()) {

@@ -20,14 +20,14 @@ final class FunctionCheck {
     private FunctionCheck() {}
 
     static List<PreflightFinding> check(
-            NodeClientFactory clientFactory, Topology current, Collection<ServerSurvey> surveys) {
+            NodeClientFactory clientFactory, Topology current, Collection<ServerFacts> surveys) {
         Set<String> fleet = current.nodes().stream()
                 .filter(Node::isActive)
                 .map(MovingKeys::server)
                 .collect(Collectors.toSet());
         List<Node> nodes = surveys.stream()
                 .filter(survey -> survey.number("number_of_libraries") > 0)
-                .map(ServerSurvey::node)
+                .map(ServerFacts::node)
                 .toList();
         Predicate<Node> inFleet = node -> fleet.contains(MovingKeys.server(node));
         Map<String, Value> served = nodes.stream()
@@ -45,7 +45,7 @@ final class FunctionCheck {
                                 PreflightFinding.Level.RISK,
                                 "functions",
                                 node.id(),
-                                ServerSurvey.name(node),
+                                ServerFacts.name(node),
                                 " has another version of a function library that the fleet uses: run FUNCTION FLUSH on that server"))
                 .toList();
     }

@@ -42,8 +42,10 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
                 new ServerIdentities(new IdentityVerifier(Instant.now()), copying, source::history);
         IdentityCheck result = new IdentityCheck(new ArrayList<>(), new HashSet<>());
         List<Verdict> refused = new ArrayList<>();
-        for (Verdict verdict :
-                identities.checkAll(factory, clients, Purpose.MOVE_TARGET).values()) {
+        for (Verdict verdict : identities
+                .checkAll(factory, clients, Purpose.MOVE_TARGET)
+                .answers()
+                .values()) {
             String server = MovingKeys.server(verdict.node());
             if (verdict.status() == Verdict.Status.UNCLAIMED) {
                 result.unknownServers.add(server);

@@ -3,10 +3,10 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.mover.server.TargetCluster;
@@ -22,15 +22,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -60,7 +56,7 @@ public record Preflight(
     public record Gain(Node node, long keys, long bytes) {}
 
     /**
-     * Checks all in-sync sources and targets concurrently.
+     * Checks all in-sync sources and targets concurrently. The move is refused if one of them does not answer.
      *
      * @param current the current revision
      * @param allKeys whether to scan every key instead of a sample
@@ -139,64 +135,53 @@ public record Preflight(
         MovingKeys moving =
                 MovingKeys.of(current.topology(), after).withCopies(current.storedReplicas(), after.replicas());
         Participants participants = Participants.of(moving).excludingOutOfSync(current);
-        Map<String, ServerSurvey> surveys = new ConcurrentHashMap<>();
-        List<PreflightFinding> findings = new CopyOnWriteArrayList<>(checkTopologies(current, moving));
-        Set<String> unknownServers = new HashSet<>();
+        Map<String, ServerFacts> surveys = new TreeMap<>();
+        List<PreflightFinding> findings = new ArrayList<>(checkTopologies(current, moving));
         MoveHistory history = new MoveHistory(source.history());
         OnlyCopyCheck onlyCopies =
                 new OnlyCopyCheck(source.name(), history, current, after, participants.targets(), options);
-        boolean claimed = false;
+        IdentityCheck identities;
+        boolean claimed;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),
                 current.version(),
                 options,
                 cluster == null ? ClusterMembers.NONE : cluster.members())) {
-            BlockingNodeClient.forEachConcurrently(participants.all(), node -> {
-                String server = MovingKeys.server(node);
-                try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                    surveys.put(
-                            server,
-                            ServerSurvey.of(clientFactory, client, current, moving, participants, allKeys, onlyCopies));
-                } catch (MoveException e) {
-                    boolean standalone =
-                            cluster == null || participants.sources().contains(node);
-                    try (NodeClientFactory unfenced = NodeClientFactory.unfenced(
-                            cluster == null || standalone
-                                    ? options
-                                    : defaults -> cluster.members().tls().apply(options.apply(defaults)))) {
-                        findings.add(
-                                SurveyFailure.diagnose(unfenced, node, standalone, String.valueOf(e.getMessage())));
-                    }
-                }
-            });
-            if (surveys.size() == participants.all().size()) {
-                findings.addAll(ServerAliasCheck.check(clientFactory, moving, new TreeMap<>(surveys).values()));
-                if (findings.stream().noneMatch(Preflight::isWrongAddress)) {
-                    IdentityCheck identities =
-                            IdentityCheck.run(clientFactory, source, current.thenCopying(after), participants);
-                    findings.addAll(identities.findings());
-                    unknownServers.addAll(identities.unknownServers());
-                }
-                findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
-                claimed = cluster != null
-                        && ClusterChecks.readClaim(clientFactory, cluster, history, current.version())
-                                .filter(claim -> claim.allowsDeletion(current.topology(), history))
-                                .isPresent();
+            Survey<ServerFacts> survey = Survey.read(
+                    clientFactory,
+                    participants.all(),
+                    client ->
+                            ServerFacts.of(clientFactory, client, current, moving, participants, allKeys, onlyCopies));
+            if (!survey.failures().isEmpty()) {
+                findings.addAll(SurveyFailure.diagnose(survey.failures(), participants, cluster, options));
+                return withoutEstimate(findings);
             }
+            survey.answers().forEach((node, facts) -> surveys.put(MovingKeys.server(node), facts));
+            findings.addAll(ServerAliasCheck.check(clientFactory, moving, surveys.values()));
+            findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
+            // With a wrong address, further findings may only be symptoms.
+            if (findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
+                return withoutEstimate(findings);
+            }
+            identities = IdentityCheck.run(clientFactory, source, current.thenCopying(after), participants);
+            if (!identities.findings().isEmpty()) {
+                return withoutEstimate(findings).withFindings(identities.findings());
+            }
+            claimed = cluster != null
+                    && ClusterChecks.readClaim(clientFactory, cluster, history, current.version())
+                            .filter(claim -> claim.allowsDeletion(current.topology(), history))
+                            .isPresent();
         }
-        // With a wrong address, further findings may only be symptoms.
-        if (surveys.size() < participants.all().size() || findings.stream().anyMatch(Preflight::isWrongAddress)) {
-            return withoutEstimate(findings);
-        }
-        Function<Node, ServerSurvey> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
-        List<ServerSurvey> sources = participants.sources().stream().map(survey).toList();
-        List<ServerSurvey> targets = participants.targets().stream().map(survey).toList();
+        Function<Node, ServerFacts> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
+        List<ServerFacts> sources = participants.sources().stream().map(survey).toList();
+        List<ServerFacts> targets = participants.targets().stream().map(survey).toList();
         findings.addAll(new ServerChecks(
                         current,
                         moving,
                         sources,
                         targets,
-                        node -> !unknownServers.contains(MovingKeys.server(node)) && history.wasInFleet(node, current),
+                        node -> !identities.unknownServers().contains(MovingKeys.server(node))
+                                && history.wasInFleet(node, current),
                         onlyCopies::risk)
                 .run());
         onlyCopies.checkKeptOriginals().ifPresent(findings::add);
@@ -206,12 +191,8 @@ public record Preflight(
         return estimate(sources, participants.targets(), moving).withFindings(findings);
     }
 
-    private static boolean isWrongAddress(PreflightFinding finding) {
-        return finding.name().equals("same-server") || finding.name().equals("identity");
-    }
-
-    private static Preflight estimate(List<ServerSurvey> sources, List<Node> targets, MovingKeys moving) {
-        List<KeySample> samples = sources.stream().map(ServerSurvey::keys).toList();
+    private static Preflight estimate(List<ServerFacts> sources, List<Node> targets, MovingKeys moving) {
+        List<KeySample> samples = sources.stream().map(ServerFacts::keys).toList();
         long unshardedKeys =
                 samples.stream().mapToLong(KeySample::unshardedKeys).sum();
         List<Gain> gains = targets.stream()

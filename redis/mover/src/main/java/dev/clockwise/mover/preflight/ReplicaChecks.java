@@ -49,7 +49,7 @@ final class ReplicaChecks {
         return checks.findings.stream().distinct().toList();
     }
 
-    static List<PreflightFinding> checkServers(MovingKeys moving, List<ServerSurvey> all, List<ServerSurvey> targets) {
+    static List<PreflightFinding> checkServers(MovingKeys moving, List<ServerFacts> all, List<ServerFacts> targets) {
         ReplicaChecks checks = new ReplicaChecks();
         all.forEach(server -> checks.checkDumpFormat(all.get(0), server));
         if (moving.copiesAfter() > 1) {
@@ -107,14 +107,14 @@ final class ReplicaChecks {
                 add(
                         REFUSED,
                         "same-server",
-                        "node " + duplicate.quotedId() + " and " + ServerSurvey.name(node)
+                        "node " + duplicate.quotedId() + " and " + ServerFacts.name(node)
                                 + " have the same address, and replicas need distinct servers: use a separate"
                                 + " server for each node");
             }
         }
     }
 
-    private void checkDumpFormat(ServerSurvey first, ServerSurvey server) {
+    private void checkDumpFormat(ServerFacts first, ServerFacts server) {
         boolean known = first.dumpFormat() != 0 && server.dumpFormat() != 0;
         if (known
                 ? first.dumpFormat() != server.dumpFormat()
@@ -128,7 +128,7 @@ final class ReplicaChecks {
         }
     }
 
-    private void checkFunctions(List<ServerSurvey> all) {
+    private void checkFunctions(List<ServerFacts> all) {
         all.stream()
                 .filter(server -> server.number("number_of_libraries") > 0)
                 .findFirst()
@@ -140,7 +140,7 @@ final class ReplicaChecks {
                                 + " that a function writes, or use EVAL"));
     }
 
-    private void checkLargeKeys(List<ServerSurvey> all) {
+    private void checkLargeKeys(List<ServerFacts> all) {
         List<String> large = all.stream()
                 .flatMap(server -> server.keys().bigKeys().stream())
                 .filter(big -> big.bytes() > MAX_KEY_BYTES)
@@ -168,8 +168,8 @@ final class ReplicaChecks {
                         + " or use Redis replicas instead (docs/reference/sentinel.md)");
     }
 
-    private void checkEviction(List<ServerSurvey> targets) {
-        for (ServerSurvey target : targets) {
+    private void checkEviction(List<ServerFacts> targets) {
+        for (ServerFacts target : targets) {
             String policy = target.text("maxmemory_policy");
             if (!Set.of("", "noeviction").contains(policy)) {
                 findings.add(PreflightFinding.ofNode(

@@ -25,7 +25,7 @@ final class Safeguards {
 
     private Safeguards() {}
 
-    static List<PreflightFinding> check(List<ServerSurvey> sources, List<ServerSurvey> targets, boolean replicated) {
+    static List<PreflightFinding> check(List<ServerFacts> sources, List<ServerFacts> targets, boolean replicated) {
         Safeguards checks = new Safeguards();
         Stream.concat(sources.stream(), targets.stream()).distinct().forEach(server -> {
             checks.reportUnknowns(server, replicated);
@@ -35,7 +35,7 @@ final class Safeguards {
         if (replicated) { // a replicated move skips persistence, and ReplicaChecks checks the routers
             return checks.findings;
         }
-        if (sources.stream().anyMatch(ServerSurvey::mayUsePersistence)) {
+        if (sources.stream().anyMatch(ServerFacts::mayUsePersistence)) {
             targets.forEach(checks::checkSnapshot);
         }
         sources.forEach(checks::checkMonitor);
@@ -44,7 +44,7 @@ final class Safeguards {
         return checks.findings;
     }
 
-    private void reportUnknowns(ServerSurvey server, boolean replicated) {
+    private void reportUnknowns(ServerFacts server, boolean replicated) {
         if (!server.permissions().known()) {
             addUnchecked(server, " refuses MULTI, so its permissions are unknown: allow +multi +discard");
         }
@@ -61,7 +61,7 @@ final class Safeguards {
         }
     }
 
-    private void checkNotifications(ServerSurvey server) {
+    private void checkNotifications(ServerFacts server) {
         if (!server.permissions().mayAnnounce()
                 && server.number("pubsub_channels") + server.number("pubsub_patterns") > 0) {
             findings.add(server.finding(
@@ -73,7 +73,7 @@ final class Safeguards {
         }
     }
 
-    private void checkUnblock(ServerSurvey server) {
+    private void checkUnblock(ServerFacts server) {
         if (!server.permissions().mayUnblock()) {
             findings.add(server.finding(
                     RISK,
@@ -83,7 +83,7 @@ final class Safeguards {
         }
     }
 
-    private void checkMonitor(ServerSurvey source) {
+    private void checkMonitor(ServerFacts source) {
         if (!source.permissions().mayMonitor()
                 && source.keys().bigKeysToCopy().stream()
                         .map(BigKey::type)
@@ -96,7 +96,7 @@ final class Safeguards {
         }
     }
 
-    private void checkSnapshot(ServerSurvey target) {
+    private void checkSnapshot(ServerFacts target) {
         if (target.number("aof_enabled") == 1 || !target.mayUsePersistence()) {
             return;
         }
@@ -143,7 +143,7 @@ final class Safeguards {
         }
     }
 
-    private void addUnchecked(ServerSurvey server, String problem) {
+    private void addUnchecked(ServerFacts server, String problem) {
         findings.add(server.finding(WARNING, "unchecked", problem));
     }
 }

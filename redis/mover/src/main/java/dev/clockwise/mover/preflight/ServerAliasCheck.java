@@ -3,17 +3,16 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.inspect.client.AsyncNodeClient;
-import dev.clockwise.inspect.client.BlockingNodeClient;
-import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.fleet.MovingKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Detects a source or target server that appears in the topologies under more than one address, by comparing run ids.
@@ -23,7 +22,7 @@ final class ServerAliasCheck {
     private ServerAliasCheck() {}
 
     static List<PreflightFinding> check(
-            NodeClientFactory clientFactory, MovingKeys moving, Collection<ServerSurvey> surveys) {
+            NodeClientFactory clientFactory, MovingKeys moving, Collection<ServerFacts> surveys) {
         Map<String, Node> others = new TreeMap<>();
         // With replication, all in-sync nodes were already surveyed, and the others may be down.
         List<Placement> placements = moving.isReplicated() ? List.of() : List.of(moving.before(), moving.after());
@@ -31,39 +30,44 @@ final class ServerAliasCheck {
                 .flatMap(placement -> placement.topology().nodes().stream())
                 .filter(Node::isActive)
                 .forEach(node -> others.putIfAbsent(MovingKeys.server(node), node));
-        List<PreflightFinding> findings = new CopyOnWriteArrayList<>();
-        Map<String, Node> byRunId = new HashMap<>();
-        for (ServerSurvey server : surveys) {
+        Map<Node, String> runIds = new LinkedHashMap<>();
+        for (ServerFacts server : surveys) {
             others.remove(MovingKeys.server(server.node()));
-            Node duplicate = byRunId.putIfAbsent(server.text("run_id"), server.node());
-            if (duplicate != null) {
-                findings.add(sameServerFinding(duplicate, server.node()));
-            }
+            runIds.put(server.node(), server.text("run_id"));
         }
-        BlockingNodeClient.forEachConcurrently(others.values(), node -> {
-            try (BlockingNodeClient client = new BlockingNodeClient(clientFactory, node, Long.MAX_VALUE)) {
-                Node duplicate = byRunId.get(client.infoField("server", "run_id"));
-                if (duplicate != null) {
-                    findings.add(sameServerFinding(duplicate, node));
+        return check(
+                runIds, Survey.read(clientFactory, others.values(), client -> client.infoField("server", "run_id")));
+    }
+
+    /** Compares run ids. A failed server outside the move gets only a warning, because the move does not need it. */
+    static List<PreflightFinding> check(Map<Node, String> participants, Survey<String> others) {
+        List<PreflightFinding> findings = new ArrayList<>();
+        Map<String, Node> byRunId = new HashMap<>();
+        participants.forEach((node, runId) -> byRunId.putIfAbsent(runId, node));
+        for (Map<Node, String> runIds : List.of(participants, others.answers())) {
+            runIds.forEach((node, runId) -> {
+                Node first = byRunId.getOrDefault(runId, node);
+                if (!first.equals(node)) {
+                    findings.add(sameServerFinding(first, node));
                 }
-            } catch (MoveException e) {
-                findings.add(PreflightFinding.ofNode(
-                        PreflightFinding.Level.WARNING,
-                        "unchecked",
-                        node.id(),
-                        AsyncNodeClient.describe(node),
-                        " is not part of the move and does not answer: check that no other address"
-                                + " points to its server"));
-            }
-        });
-        return new ArrayList<>(findings);
+            });
+        }
+        for (Node node : others.failures().keySet()) {
+            findings.add(PreflightFinding.ofNode(
+                    PreflightFinding.Level.WARNING,
+                    "unchecked",
+                    node.id(),
+                    AsyncNodeClient.describe(node),
+                    " is not part of the move and does not answer: check that no other address points to its server"));
+        }
+        return findings;
     }
 
     private static PreflightFinding sameServerFinding(Node first, Node second) {
         return new PreflightFinding(
                 PreflightFinding.Level.REFUSED,
                 "same-server",
-                ServerSurvey.name(first) + " and " + ServerSurvey.name(second)
+                ServerFacts.name(first) + " and " + ServerFacts.name(second)
                         + " are the same server: use one address for it; to change only an address, use plan --apply");
     }
 }

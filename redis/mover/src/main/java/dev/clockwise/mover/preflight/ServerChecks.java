@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Derives preflight findings from the {@link ServerSurvey} of each server, without contacting the servers. Single-use.
+ * Derives preflight findings from the {@link ServerFacts} of each server, without contacting the servers. Single-use.
  */
 final class ServerChecks {
 
@@ -32,8 +32,8 @@ final class ServerChecks {
 
     private final Revision current;
     private final MovingKeys moving;
-    private final List<ServerSurvey> sources;
-    private final List<ServerSurvey> targets;
+    private final List<ServerFacts> sources;
+    private final List<ServerFacts> targets;
     private final Predicate<Node> wasInFleet;
     private final IntFunction<Optional<String>> dataLossRisk;
     private final List<PreflightFinding> findings = new ArrayList<>();
@@ -42,8 +42,8 @@ final class ServerChecks {
     ServerChecks(
             Revision current,
             MovingKeys moving,
-            List<ServerSurvey> sources,
-            List<ServerSurvey> targets,
+            List<ServerFacts> sources,
+            List<ServerFacts> targets,
             Predicate<Node> wasInFleet,
             IntFunction<Optional<String>> dataLossRisk) {
         this.current = current;
@@ -55,7 +55,7 @@ final class ServerChecks {
     }
 
     List<PreflightFinding> run() {
-        List<ServerSurvey> all =
+        List<ServerFacts> all =
                 Stream.concat(sources.stream(), targets.stream()).distinct().toList();
         all.forEach(this::checkServerType);
 
@@ -72,7 +72,7 @@ final class ServerChecks {
             if (moving.isReplicated()) {
                 findings.addAll(ReplicaChecks.checkServers(moving, all, targets));
             }
-            for (ServerSurvey target : targets) {
+            for (ServerFacts target : targets) {
                 if (!moving.isReplicated()) {
                     checkVersions(target);
                 }
@@ -87,7 +87,7 @@ final class ServerChecks {
         return findings;
     }
 
-    private void checkServerType(ServerSurvey server) {
+    private void checkServerType(ServerFacts server) {
         if (server.versionNumber() < 602) {
             add(
                     REFUSED,
@@ -134,12 +134,12 @@ final class ServerChecks {
                         + " cluster://HOST:PORT");
     }
 
-    private void checkRouters(List<ServerSurvey> all) {
+    private void checkRouters(List<ServerFacts> all) {
         Set<String> sourceRouters = new TreeSet<>();
         sources.forEach(source -> source.routers().forEach(router -> sourceRouters.add(router.name())));
         Set<String> foreign = new TreeSet<>();
         Set<String> behind = new TreeSet<>();
-        for (ServerSurvey server : all) {
+        for (ServerFacts server : all) {
             long nodeCount = countNodesAt(server);
             for (ConnectedRouters.RouterEntry router : server.routers()) {
                 String name = router.name() + " on " + router.host();
@@ -175,14 +175,14 @@ final class ServerChecks {
     }
 
     /** Returns the number of active nodes that currently point to this server. */
-    private long countNodesAt(ServerSurvey server) {
+    private long countNodesAt(ServerFacts server) {
         String address = MovingKeys.server(server.node());
         return current.topology().nodes().stream()
                 .filter(node -> node.isActive() && MovingKeys.server(node).equals(address))
                 .count();
     }
 
-    private void checkDirectClients(ServerSurvey server) {
+    private void checkDirectClients(ServerFacts server) {
         if (!server.directClients().isEmpty()) {
             add(
                     RISK,
@@ -211,7 +211,7 @@ final class ServerChecks {
                 .toList();
     }
 
-    private void checkVersions(ServerSurvey target) {
+    private void checkVersions(ServerFacts target) {
         anySource(source -> !target.canRestoreFrom(source))
                 .ifPresent(source -> add(
                         WARNING,
@@ -224,7 +224,7 @@ final class ServerChecks {
                                 + " key that uses an unsupported feature would cancel the move"));
     }
 
-    private void checkMemory(ServerSurvey target) {
+    private void checkMemory(ServerFacts target) {
         long incomingBytes = sources.stream()
                 .mapToLong(source -> source.keys().bytesTo(target.node()))
                 .sum();
@@ -235,7 +235,7 @@ final class ServerChecks {
         String limit = target.number("maxmemory") > 0 ? "maxmemory" : "total_system_memory";
         long limitBytes = target.number(limit);
         if (limitBytes > 0 && needed > 0.9 * limitBytes) {
-            boolean caches = target.hasEvictionPolicy() && sources.stream().allMatch(ServerSurvey::isCache);
+            boolean caches = target.hasEvictionPolicy() && sources.stream().allMatch(ServerFacts::isCache);
             add(
                     needed > limitBytes && !caches ? RISK : WARNING,
                     "memory",
@@ -258,9 +258,9 @@ final class ServerChecks {
     }
 
     /** Checks that a target has the same settings, persistence, replicas and functions as the sources. */
-    private void checkSettings(ServerSurvey target) {
+    private void checkSettings(ServerFacts target) {
         findings.addAll(target.settings()
-                .compareWith(sources.stream().map(ServerSurvey::settings).toList()));
+                .compareWith(sources.stream().map(ServerFacts::settings).toList()));
         anySource(source -> Objects.equals(source.persistenceEnabled(), true)
                         && Objects.equals(target.persistenceEnabled(), false))
                 .ifPresent(source -> add(
@@ -281,7 +281,7 @@ final class ServerChecks {
                                 + ": copy them by FUNCTION DUMP and FUNCTION RESTORE"));
     }
 
-    private void checkConflictingKeys(ServerSurvey target) {
+    private void checkConflictingKeys(ServerFacts target) {
         long conflicting = target.keys().conflictingKeys();
         String deletes = "the move deletes " + (target.keys().isComplete() ? "" : "about ")
                 + Formatting.plural(conflicting, "key") + " at " + target;
@@ -300,7 +300,7 @@ final class ServerChecks {
         }
     }
 
-    private Optional<ServerSurvey> anySource(Predicate<ServerSurvey> filter) {
+    private Optional<ServerFacts> anySource(Predicate<ServerFacts> filter) {
         return sources.stream().filter(filter).findFirst();
     }
 
@@ -308,12 +308,12 @@ final class ServerChecks {
         return Formatting.list(List.copyOf(names), MAX_LISTED);
     }
 
-    private void add(PreflightFinding.Level level, String name, ServerSurvey server, String problem) {
+    private void add(PreflightFinding.Level level, String name, ServerFacts server, String problem) {
         findings.add(server.finding(level, name, problem));
     }
 
     /** Adds a finding with a detail that may differ between servers that have the same problem. */
-    private void add(PreflightFinding.Level level, String name, ServerSurvey server, String detail, String problem) {
+    private void add(PreflightFinding.Level level, String name, ServerFacts server, String detail, String problem) {
         findings.add(PreflightFinding.ofNode(level, name, server.node().id(), server + detail, problem));
     }
 

@@ -3,12 +3,21 @@ package dev.clockwise.mover.preflight;
 import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
 
 import dev.clockwise.Node;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.mover.server.Participants;
+import dev.clockwise.mover.server.TargetCluster;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out why a server could not be surveyed, by repeating the survey's commands without the fence check. */
 final class SurveyFailure {
@@ -25,8 +34,33 @@ final class SurveyFailure {
 
     private SurveyFailure() {}
 
+    /** Returns a refusal for each failed server. */
+    static List<PreflightFinding> diagnose(
+            Map<Node, MoveException> failures,
+            Participants participants,
+            @Nullable TargetCluster cluster,
+            UnaryOperator<NodeOptions> options) {
+        List<PreflightFinding> findings = new CopyOnWriteArrayList<>();
+        BlockingNodeClient.forEachConcurrently(failures.entrySet(), failure -> {
+            Node node = failure.getKey();
+            boolean standalone = cluster == null || participants.sources().contains(node);
+            try (NodeClientFactory unfenced = NodeClientFactory.unfenced(
+                    cluster == null || standalone
+                            ? options
+                            : defaults -> cluster.members().tls().apply(options.apply(defaults)))) {
+                findings.add(diagnose(
+                        unfenced,
+                        node,
+                        standalone,
+                        String.valueOf(failure.getValue().getMessage())));
+            }
+        });
+        return findings;
+    }
+
     /** Returns the finding for a failed survey, whose {@code message} is only displayed. */
-    static PreflightFinding diagnose(NodeClientFactory unfenced, Node node, boolean standalone, String message) {
+    private static PreflightFinding diagnose(
+            NodeClientFactory unfenced, Node node, boolean standalone, String message) {
         List<Value> replies = unfenced.newClient(node).sendAll(PROBES).stream()
                 .map(reply ->
                         reply.exceptionally(noReply -> new Value.Nothing()).join())

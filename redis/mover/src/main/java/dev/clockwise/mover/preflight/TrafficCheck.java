@@ -167,7 +167,7 @@ public final class TrafficCheck {
     }
 
     private void identify(String address, String name) {
-        if (ServerSurvey.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
+        if (ServerFacts.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
             String process = name.split(",", 2)[0];
             processes.put(address, process);
             if (name.endsWith(PresenceAnnouncer.SPLITS_TRANSACTIONS)) {
@@ -267,7 +267,7 @@ public final class TrafficCheck {
                         level,
                         name,
                         node.id(),
-                        ServerSurvey.name(node) + verb + Formatting.list(List.copyOf(examples), MAX_EXAMPLES),
+                        ServerFacts.name(node) + verb + Formatting.list(List.copyOf(examples), MAX_EXAMPLES),
                         problem));
     }
 }

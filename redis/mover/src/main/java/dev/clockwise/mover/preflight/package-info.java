@@ -1,6 +1,6 @@
 /**
- * Read-only checks before a move. {@link dev.clockwise.mover.preflight.Preflight} is the entry point and the result. A
- * {@code ServerSurvey} collects one server's state, permissions and key sample, from which {@code ServerChecks} and
+ * Read-only checks before a move. {@link dev.clockwise.mover.preflight.Preflight} is the entry point and the result.
+ * {@code ServerFacts} holds one server's state, permissions and key sample, from which {@code ServerChecks} and
  * {@code ReplicaChecks} derive the findings.
  */
 @NullMarked

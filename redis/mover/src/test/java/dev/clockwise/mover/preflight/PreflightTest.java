@@ -416,7 +416,7 @@ class PreflightTest {
         Node b = Node.of("b").withAddress("b:1");
         MovingKeys moving = MovingKeys.of(Topology.of(a, b), Topology.of(a, b)).withCopies(1, 2);
         KeySample emptySample = new KeySample(List.of());
-        List<ServerSurvey> all =
+        List<ServerFacts> all =
                 List.of(survey(a, one, format, emptySample), survey(b, other, otherFormat, emptySample));
         assertThat(ReplicaChecks.checkServers(moving, all, all).stream()
                         .map(finding -> finding.level().name())
@@ -425,13 +425,13 @@ class PreflightTest {
     }
 
     /** Builds a survey. The version is either {@code redisVersion} or {@code redisVersion/valkeyVersion}. */
-    private static ServerSurvey survey(Node node, String version, int format, KeySample keys) {
+    private static ServerFacts survey(Node node, String version, int format, KeySample keys) {
         Map<String, String> fields =
                 new HashMap<>(Map.of("role", "master", "run_id", version, "redis_version", version));
         if (version.contains("/")) {
             fields.put("valkey_version", version.substring(version.indexOf('/') + 1));
         }
-        return new ServerSurvey(
+        return new ServerFacts(
                 node,
                 false,
                 new InfoReply(fields),

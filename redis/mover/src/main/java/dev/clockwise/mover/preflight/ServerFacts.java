@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param directClients the addresses of clients that access keys without a router
  * @param aofReplay the finding of {@link AofReplayCheck}, if the server is a target
  */
-record ServerSurvey(
+record ServerFacts(
         Node node,
         boolean inTargetCluster,
         InfoReply info,
@@ -55,7 +55,7 @@ record ServerSurvey(
                     + "|cluster|latency|memory|dbsize|scan|time|role|acl|debug|monitor|publish|[a-z]*subscribe");
 
     /** Surveys a server. Connections to its other databases stay open until {@code clientFactory} is closed. */
-    static ServerSurvey of(
+    static ServerFacts of(
             NodeClientFactory clientFactory,
             BlockingNodeClient connection,
             Revision current,
@@ -95,7 +95,7 @@ record ServerSurvey(
                     info.number("used_memory_dataset"),
                     allKeys || (isTarget && keys.exceedsDefaultSample() && onlyCopies.needsFullScan()));
         }
-        return new ServerSurvey(
+        return new ServerFacts(
                 connection.node(),
                 connection.async().isClusterMember(),
                 info,
@@ -186,7 +186,7 @@ record ServerSurvey(
      * Returns whether this server is certain to accept the other's {@code DUMP}. Valkey reports itself as Redis 7.2,
      * and has its own format from version 9.
      */
-    boolean canRestoreFrom(ServerSurvey other) {
+    boolean canRestoreFrom(ServerFacts other) {
         long valkey = other.number("valkey_version");
         return versionNumber() >= other.versionNumber() && (valkey < 9 || number("valkey_version") >= valkey);
     }
