@@ -152,8 +152,7 @@ public final class AskOption {
     /** Fails if new addresses would make keys unavailable that the current addresses serve. */
     public void requireServersKept(Revision current, Revision next, Consumer<String> notes) {
         AddressChangeCheck check = AddressChangeCheck.of(current, next);
-        Predicate<Node> reachable =
-                node -> shouldQuery(node) && probe(NodeAddress.of(node)).join();
+        Predicate<Node> reachable = node -> shouldQuery(node) && isReachable(node);
         List<Node> separated = check.findSeparated(reachable, credentials::applyTo);
         if (!separated.isEmpty()) {
             throw new CliException("the new addresses could make the keys of " + PlanTables.listIds(separated)
@@ -165,6 +164,11 @@ public final class AskOption {
         if (!check.nodes().stream().allMatch(reachable)) {
             notes.accept("note: could not check whether the former addresses still have the nodes' data");
         }
+    }
+
+    /** Returns whether the node's address accepts connections. Blocks. */
+    public static boolean isReachable(Node node) {
+        return probe(NodeAddress.of(node)).join();
     }
 
     private static String summarize(List<String> problems) {

@@ -1,10 +1,12 @@
 package dev.clockwise.cli.recover;
 
+import dev.clockwise.Node;
 import dev.clockwise.cli.move.MoveProgress;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.cli.plan.AskOption;
 import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
@@ -137,20 +139,28 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void checkFormerAddresses(TopologySource source) {
-        List<String> nodes = AddressChangeCheck.findLeftBehind(source, credentials::applyTo).stream()
-                .map(AsyncNodeClient::describe)
-                .toList();
+        AddressChangeCheck.LeftBehind found =
+                AddressChangeCheck.findLeftBehind(source, AskOption::isReachable, credentials::applyTo);
+        requireNone(
+                found.running(),
+                "in-sync data is still at the former address of ",
+                "restore those addresses with clockwise plan --address --apply, which loses nothing");
+        requireNone(
+                found.unreadable(),
+                "in-sync data may still be at the former address of ",
+                "a server there accepts connections but cannot be read, so check its state and credentials without restarting it");
+    }
+
+    private void requireNone(List<Node> nodes, String prefix, String remedy) {
         if (nodes.isEmpty()) {
             return;
         }
-        String problem = "in-sync data is still at the former address of " + Formatting.list(nodes, MAX_LISTED_NODES);
-        if (force) {
-            terminal.warn("warning: " + problem);
-        } else {
-            throw new CliException(
-                    problem
-                            + ": restore those addresses with clockwise plan --address --apply, which loses nothing, or add --force; nothing was changed");
+        String problem = prefix
+                + Formatting.list(nodes.stream().map(AsyncNodeClient::describe).toList(), MAX_LISTED_NODES);
+        if (!force) {
+            throw new CliException(problem + ": " + remedy + ", or add --force; nothing was changed");
         }
+        terminal.warn("warning: " + problem);
     }
 
     private RecoveryLoss assessLoss(TopologySource source, MoveOptions options) {

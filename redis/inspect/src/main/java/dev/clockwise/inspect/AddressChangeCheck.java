@@ -12,10 +12,12 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -84,19 +86,61 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
                 .toList();
     }
 
-    /** Returns the in-sync nodes that changes of address have taken off servers which still run. Blocks. */
-    public static List<Node> findLeftBehind(TopologySource store, UnaryOperator<NodeOptions> options) {
+    /**
+     * The in-sync nodes that changes of address have taken off their servers, with their former addresses.
+     *
+     * @param running those whose servers still run
+     * @param unreadable those whose former addresses accept connections, but do not answer or refuse access
+     */
+    public record LeftBehind(List<Node> running, List<Node> unreadable) {}
+
+    /** Checks the former addresses in the history. A failed server counts as lost only if it is not {@code reachable}. Blocks. */
+    public static LeftBehind findLeftBehind(
+            TopologySource store, Predicate<Node> reachable, UnaryOperator<NodeOptions> options) {
         Revision current = store.current();
         Map<Node, Revision> former = new LinkedHashMap<>();
         for (HistoryEntry entry : current.replication().isPresent() ? store.history() : List.<HistoryEntry>of()) {
             of(entry.revision(), current).nodes.forEach(node -> former.put(node, entry.revision()));
         }
-        return SeenVersions.read(List.copyOf(former.keySet()), options).servers().stream()
-                .map(SeenVersions.Server::node)
-                .flatMap(
-                        node -> new AddressChangeCheck(Objects.requireNonNull(former.get(node)), current, List.of(node))
-                                .findSeparated(any -> true, options).stream())
-                .toList();
+        former.keySet().removeIf(node -> !node.isActive() || !PublishCheck.hasServer(node));
+        LeftBehind result = new LeftBehind(new ArrayList<>(), new ArrayList<>());
+        if (former.isEmpty()) {
+            return result;
+        }
+        try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
+            Survey<Verdict> before = Survey.collect(
+                    former.keySet(),
+                    node -> identities(Objects.requireNonNull(former.get(node))).check(factory.newClient(node)));
+            Survey<Verdict> after = read(
+                    factory,
+                    current,
+                    former.keySet().stream()
+                            .flatMap(node -> current.topology().node(node.id()).stream())
+                            .toList());
+            former.forEach((node, revision) -> {
+                AddressChangeCheck check = new AddressChangeCheck(revision, current, List.of(node));
+                if (before.answers().containsKey(node)) {
+                    result.running.addAll(check.findSeparated(before, after));
+                } else if (check.mayHaveLeftInSyncServer(node, after) && reachable.test(node)) {
+                    result.unreadable.add(node);
+                }
+            });
+        }
+        return result;
+    }
+
+    /** Returns whether the node has kept its incarnation, and its new address is not known to lead to that server. */
+    private boolean mayHaveLeftInSyncServer(Node node, Survey<Verdict> after) {
+        return incarnationOf(node, current).equals(incarnationOf(node, next))
+                && next.topology()
+                        .node(node.id())
+                        .map(after.answers()::get)
+                        .filter(target -> target.identity().isInSyncServerOf(node, next))
+                        .isEmpty();
+    }
+
+    private static Optional<String> incarnationOf(Node node, Revision revision) {
+        return revision.replication().flatMap(state -> state.member(node.id())).map(Member::incarnation);
     }
 
     private boolean isNeeded(Verdict old) {
@@ -107,7 +151,10 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
     }
 
     private static Survey<Verdict> read(NodeClientFactory factory, Revision revision, List<Node> nodes) {
-        return new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of)
-                .checkEach(nodes, factory::newClient);
+        return identities(revision).checkEach(nodes, factory::newClient);
+    }
+
+    private static ServerIdentities identities(Revision revision) {
+        return new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of);
     }
 }

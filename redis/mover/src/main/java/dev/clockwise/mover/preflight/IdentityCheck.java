@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.identity.IdentityVerifier;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 /**
  * The result of checking whose data the servers of a move have.
  *
- * @param findings a refusal for each server with another node's data, or with data of unknown origin
+ * @param findings a refusal for each participant that has another node's data or data of unknown origin, or that failed
  * @param unknownServers the joining servers that show no sign of having been in this fleet, whatever their addresses suggest
  */
 record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers) {
@@ -42,10 +43,19 @@ record IdentityCheck(List<PreflightFinding> findings, Set<String> unknownServers
                 new ServerIdentities(new IdentityVerifier(Instant.now()), copying, source::history);
         IdentityCheck result = new IdentityCheck(new ArrayList<>(), new HashSet<>());
         List<Verdict> refused = new ArrayList<>();
-        for (Verdict verdict : identities
-                .checkAll(factory, clients, Purpose.MOVE_TARGET)
-                .answers()
-                .values()) {
+        Survey<Verdict> survey = identities.checkAll(factory, clients, Purpose.MOVE_TARGET);
+        // Without a verdict, foreign keys at a former address of the fleet would be deleted as leftovers.
+        survey.failures().forEach((node, failure) -> {
+            if (servers.contains(MovingKeys.server(node))) {
+                result.findings.add(PreflightFinding.ofNode(
+                        PreflightFinding.Level.REFUSED,
+                        "no-answer",
+                        node.id(),
+                        String.valueOf(failure.getMessage()),
+                        ""));
+            }
+        });
+        for (Verdict verdict : survey.answers().values()) {
             String server = MovingKeys.server(verdict.node());
             if (verdict.status() == Verdict.Status.UNCLAIMED) {
                 result.unknownServers.add(server);
