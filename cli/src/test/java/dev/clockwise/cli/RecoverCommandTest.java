@@ -30,6 +30,7 @@ class RecoverCommandTest {
         operator.startNodes(3, 1);
         assertThat(operator.run(2, "recover").err())
                 .contains("is not replicated", "move --replicas 2")
+                .contains("recover from: begin replication with clockwise move --replicas 2 -t " + fleet.topologyFile())
                 .hasLineCount(1);
         operator.run(0, "move --replicas 2 --yes");
         assertThat(operator.run(0, "recover").text()).contains("Nothing to recover.");

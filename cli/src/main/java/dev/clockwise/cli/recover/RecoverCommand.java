@@ -20,15 +20,12 @@ import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.RecoveryLoss;
-import dev.clockwise.server.admin.status.CommandTarget;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,7 +56,6 @@ import picocli.CommandLine.Spec;
 public final class RecoverCommand implements Callable<Integer> {
 
     private static final int MAX_LISTED_NODES = 3;
-    private static final Pattern SUGGESTED_COMMAND = Pattern.compile("clockwise (recover|move --replicas 2)");
 
     private final Terminal terminal;
     private final RecoverText text;
@@ -167,7 +163,10 @@ public final class RecoverCommand implements Callable<Integer> {
         try (Mover mover = Mover.open(source, options)) {
             return mover.assessLoss();
         } catch (IllegalStateException e) {
-            throw new CliException(withConnectionOptions(e.getMessage()) + "; nothing was changed", e);
+            String remedy = source.current().replication().isPresent()
+                    ? ""
+                    : ": begin replication with " + commandLine("move --replicas 2");
+            throw new CliException(e.getMessage() + remedy + "; nothing was changed", e);
         }
     }
 
@@ -185,18 +184,16 @@ public final class RecoverCommand implements Callable<Integer> {
             if (recovered) {
                 printText(() -> text.printOutcome(outcome));
             } else {
-                terminal.printErr("clockwise recover: " + withConnectionOptions(outcome.problem()));
+                terminal.printErr("clockwise recover: " + RecoverText.describeFailure(outcome, commandLine("recover")));
             }
             return recovered ? ExitCodes.OK : ExitCodes.ERROR;
         }
     }
 
-    /** Completes the commands in a mover's message with the topology and the TLS options of this command. */
-    private String withConnectionOptions(@Nullable String message) {
-        CommandTarget target = RouterRegistration.commandTarget(store.withSecrets(), credentials.toArguments());
-        return SUGGESTED_COMMAND
-                .matcher(String.valueOf(message))
-                .replaceAll(command -> Matcher.quoteReplacement(target.commandLine(command.group(1))));
+    /** Returns a command line with the topology and the TLS options of this command. */
+    private String commandLine(String subcommand) {
+        return RouterRegistration.commandTarget(store.withSecrets(), credentials.toArguments())
+                .commandLine(subcommand);
     }
 
     private void printText(Runnable printing) {

@@ -34,7 +34,9 @@ final class RecoverJson {
 
     private static void write(MoveOutcome outcome, Json json) {
         json.number("version", outcome.revision().version())
-                .text("problem", outcome.problem())
+                .text(
+                        "problem",
+                        outcome.problem() == null ? null : RecoverText.describeFailure(outcome, "clockwise recover"))
                 .number("keys", outcome.keys())
                 .number("bytes", outcome.bytes())
                 .number("tookMillis", outcome.duration().toMillis())

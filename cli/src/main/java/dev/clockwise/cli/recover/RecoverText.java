@@ -114,4 +114,8 @@ final class RecoverText {
                         + outcome.revision().version() + ".");
         terminal.println(ReplicationStatus.summary(outcome.revision()));
     }
+
+    static String describeFailure(MoveOutcome outcome, String recoverCommand) {
+        return outcome.problem() + "; run " + recoverCommand + " again";
+    }
 }

@@ -172,7 +172,7 @@ public final class Mover implements AutoCloseable {
             new Recovery(job).run(accepted);
             return outcome(job, Status.MOVED, Optional.empty());
         } catch (MoveException e) {
-            return outcome(job, Status.FAILED, e.getMessage() + "; run clockwise recover again");
+            return outcome(job, Status.FAILED, String.valueOf(e.getMessage()));
         }
     }
 

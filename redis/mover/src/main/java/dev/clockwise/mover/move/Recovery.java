@@ -85,8 +85,7 @@ final class Recovery {
         Replication replicationState = current.then(current.topology())
                 .replication()
                 .orElseThrow(() ->
-                        new MoveException("the topology is not replicated, so there are no replicas to recover from:"
-                                + " begin replication with clockwise move --replicas 2"));
+                        new MoveException("the topology is not replicated, so there are no replicas to recover from"));
         try (MoveConnections servers = new MoveConnections(job, current, allActive(current))) {
             servers.findUnreachable().values().stream().findFirst().ifPresent(failure -> {
                 throw new MoveException(
