@@ -1,5 +1,6 @@
 package dev.clockwise.cli.move;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
@@ -29,6 +30,7 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.preflight.TrafficCheck;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.mover.value.BigKey;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -43,10 +45,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -213,7 +217,8 @@ public final class MoveCommand implements Callable<Integer> {
                                 credentials::applyTo)
                         .requireNotAhead(source);
                 onlyDatabasesChange = MoveText.differOnlyInDatabases(current.topology(), after);
-                showPlan(before, new NamedTopology(target.name(), current.then(after)));
+                NamedTopology next = new NamedTopology(target.name(), current.then(after));
+                showPlan(before, next);
                 printText(() -> text.printDroppedDatabases(current.topology(), after));
                 Preflight surveyed = runPreflight(plan, options);
                 Preflight preflight = BusyIndicator.run(
@@ -225,7 +230,8 @@ public final class MoveCommand implements Callable<Integer> {
                             plan.checkDocument(target.name(), target.revision().version()));
                 }
                 if (!confirm(preflight, options.throttle())) {
-                    return reportNotMoved(location, preflight);
+                    return reportNotMoved(
+                            location, preflight, adviseOnStoppedNodes(location, before, next, preflight.stopped()));
                 }
                 if (!yes) {
                     PreflightFinding.requireConfirmed(
@@ -304,12 +310,38 @@ public final class MoveCommand implements Callable<Integer> {
         return terminal.stdinIsTty() && !json;
     }
 
-    private int reportNotMoved(TopologyLocation location, Preflight preflight) {
+    /**
+     * Explains how to remove stopped nodes without their keys. Returns an empty string if {@code plan --apply} would be
+     * refused, or would abandon keys that a running server may have, such as a replica behind Sentinel.
+     */
+    private String adviseOnStoppedNodes(
+            TopologyLocation location, NamedTopology before, NamedTopology after, Set<Node> stopped) {
+        List<Node> removed = before.topology().nodes().stream()
+                .filter(node -> after.topology().node(node.id()).isEmpty())
+                .toList();
+        if (!targetOptions.onlyRemovesNodes()
+                || !stopped.equals(Set.copyOf(removed))
+                || replicated
+                || before.revision().state() != Revision.State.PLAIN
+                || removed.stream().anyMatch(node -> NodeAddress.of(node).sentinelAddress() != null)
+                || ChangePlan.of(before, after, terminal).warning() != null) {
+            return "";
+        }
+        String change = removed.stream()
+                .map(node -> "--remove " + Formatting.shellQuote(node.id()))
+                .collect(Collectors.joining(" "));
+        return ". To keep the keys of a stopped server, start it with its data files and repeat the move. If it is"
+                + " permanently lost, this command removes it and abandons its keys, even if it comes back: "
+                + MoveCommandLine.applyPlan(location, credentials, change);
+    }
+
+    private int reportNotMoved(TopologyLocation location, Preflight preflight, String advice) {
         boolean refused = preflight.hasFinding(PreflightFinding.Level.REFUSED);
         printJson(location, refused ? "refused" : "declined");
         if (refused) {
             throw new CliException("a preflight check rejected this move ("
-                    + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed");
+                    + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed"
+                    + advice);
         }
         terminal.warn(
                 MoveText.notMovedMessage(preflight.hasFinding(PreflightFinding.Level.RISK) && !force, isInteractive()));

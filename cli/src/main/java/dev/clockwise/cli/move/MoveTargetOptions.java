@@ -93,6 +93,14 @@ final class MoveTargetOptions {
         return replicas != null;
     }
 
+    boolean onlyRemovesNodes() {
+        return !changes.isEmpty()
+                && changes.hasOnlyRemovals()
+                && placement == null
+                && replicas == null
+                && !databases.isGiven();
+    }
+
     boolean hasDocuments() {
         return !documents.isEmpty();
     }

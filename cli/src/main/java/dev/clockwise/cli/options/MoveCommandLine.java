@@ -17,6 +17,11 @@ public final class MoveCommandLine {
         return format("clockwise topology rollback", location, credentials, Long.toString(version));
     }
 
+    /** Like {@link #of}, for {@code clockwise plan --apply}. */
+    public static String applyPlan(TopologyLocation location, NodeCredentialOptions credentials, String change) {
+        return format("clockwise plan", location, credentials, change + " --apply");
+    }
+
     private static String format(
             String command, @Nullable TopologyLocation location, NodeCredentialOptions credentials, String option) {
         return command + (location == null ? "" : " -t " + Formatting.shellQuote(location.toArgument()))

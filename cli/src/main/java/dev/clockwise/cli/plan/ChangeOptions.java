@@ -74,12 +74,12 @@ public final class ChangeOptions {
 
     /** Returns whether no change was specified. */
     public boolean isEmpty() {
-        return added.isEmpty()
-                && removed.isEmpty()
-                && weights.isEmpty()
-                && zones.isEmpty()
-                && addresses.isEmpty()
-                && sharding.isEmpty();
+        return removed.isEmpty() && hasOnlyRemovals();
+    }
+
+    /** Returns whether no option other than {@code --remove} was specified. */
+    public boolean hasOnlyRemovals() {
+        return added.isEmpty() && weights.isEmpty() && zones.isEmpty() && addresses.isEmpty() && sharding.isEmpty();
     }
 
     /**

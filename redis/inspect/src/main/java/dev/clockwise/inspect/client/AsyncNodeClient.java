@@ -73,7 +73,9 @@ public final class AsyncNodeClient implements NodeClient {
             factory.loop().execute(connection()::abort);
         }
         String name = new String(command, StandardCharsets.UTF_8);
-        return MoveException.retryable(failureMessage(name, failure.error())).withDisconnect(name);
+        return MoveException.retryable(failureMessage(name, failure.error()))
+                .withDisconnect(name)
+                .withReason(failure.cause());
     }
 
     /** Returns a view that reports error replies as {@link CommandFailure}, so that replication code can classify them. */

@@ -123,8 +123,8 @@ public final class BlockingNodeClient implements AutoCloseable {
         try {
             return reply.get(timeoutNanos, TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw new MoveException(
-                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new MoveException(String.valueOf(cause.getMessage()), cause);
         } catch (TimeoutException e) {
             throw new MoveException(timeoutMessage.get(), e);
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package dev.clockwise.inspect.client;
 
+import dev.clockwise.router.node.DisconnectReason;
 import org.jspecify.annotations.Nullable;
 
 /** Signals that an operation on a node failed. The message is a single line suitable for users. */
@@ -8,6 +9,7 @@ public final class MoveException extends RuntimeException {
 
     private final boolean retryable;
     private String disconnectedCommand = "";
+    private boolean notListening;
 
     private MoveException(String message, @Nullable Throwable cause, boolean retryable) {
         super(message, cause);
@@ -41,6 +43,17 @@ public final class MoveException extends RuntimeException {
     /** Returns whether the connection broke while the given command was waiting for its reply. */
     public boolean isDisconnectDuring(String command) {
         return disconnectedCommand.equals(command);
+    }
+
+    /** Records why the connection failed. */
+    MoveException withReason(@Nullable DisconnectReason reason) {
+        notListening = reason != null && reason.kind() == DisconnectReason.Kind.NOT_LISTENING;
+        return this;
+    }
+
+    /** Returns whether nothing listens at the server's address. After any other failure, it may still be running. */
+    public boolean isNotListening() {
+        return notListening || (getCause() instanceof MoveException cause && cause.isNotListening());
     }
 
     /** Returns whether the operation may be restarted. */

@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param bigKeys the big keys whose writes may be paused, slowest first
  * @param gains the data that each target receives
  * @param unsharded the keys that are unsharded after the move; null if there are none or their node takes no part
+ * @param stopped the sources and targets at whose addresses nothing listens
  * @param findings the findings, most severe first
  */
 public record Preflight(
@@ -50,6 +53,7 @@ public record Preflight(
         List<BigKey> bigKeys,
         List<Gain> gains,
         @Nullable Gain unsharded,
+        Set<Node> stopped,
         List<PreflightFinding> findings) {
 
     /** The number of keys that a node receives, and their approximate memory usage. */
@@ -122,7 +126,11 @@ public record Preflight(
     }
 
     private static Preflight withoutEstimate(List<PreflightFinding> findings) {
-        return new Preflight(0, 0, false, List.of(), List.of(), null, List.of()).withFindings(findings);
+        return withoutEstimate(findings, Set.of());
+    }
+
+    private static Preflight withoutEstimate(List<PreflightFinding> findings, Set<Node> stopped) {
+        return new Preflight(0, 0, false, List.of(), List.of(), null, stopped, List.of()).withFindings(findings);
     }
 
     private static Preflight survey(
@@ -154,7 +162,12 @@ public record Preflight(
                             ServerFacts.of(clientFactory, client, current, moving, participants, allKeys, onlyCopies));
             if (!survey.failures().isEmpty()) {
                 findings.addAll(SurveyFailure.diagnose(survey.failures(), participants, cluster, options));
-                return withoutEstimate(findings);
+                return withoutEstimate(
+                        findings,
+                        survey.failures().entrySet().stream()
+                                .filter(failure -> failure.getValue().isNotListening())
+                                .map(Map.Entry::getKey)
+                                .collect(Collectors.toSet()));
             }
             survey.answers().forEach((node, facts) -> surveys.put(MovingKeys.server(node), facts));
             findings.addAll(ServerAliasCheck.check(clientFactory, moving, surveys.values()));
@@ -224,6 +237,7 @@ public record Preflight(
                                 samples.stream()
                                         .mapToLong(KeySample::unshardedBytes)
                                         .sum()),
+                Set.of(),
                 List.of());
     }
 
@@ -253,6 +267,7 @@ public record Preflight(
                 bigKeys,
                 gains,
                 unsharded,
+                stopped,
                 PreflightFinding.merge(
                         Stream.concat(findings.stream(), more.stream()).toList()));
     }
@@ -266,6 +281,7 @@ public record Preflight(
                 bigKeys,
                 gains,
                 unsharded,
+                stopped,
                 findings.stream()
                         .filter(finding -> !(finding.level() == PreflightFinding.Level.RISK
                                 && finding.name().equals("persistence")))
