@@ -2,7 +2,7 @@ package dev.clockwise.inspect;
 
 import static dev.clockwise.inspect.Surveys.A;
 import static dev.clockwise.inspect.Surveys.B;
-import static dev.clockwise.inspect.Surveys.NO_REPLY;
+import static dev.clockwise.inspect.Surveys.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -32,7 +32,7 @@ class PublishCheckTest {
                 arguments(
                         "refused, then silent",
                         A,
-                        new Facts("NOPERM", List.of(), List.of(), NO_REPLY),
+                        new Facts("NOPERM", List.of(), List.of(), noReply()),
                         "server unchecked"),
                 arguments("silent server that stays", A, null, "unchecked"),
                 arguments("silent server that leaves", B, null, ""));

@@ -2,7 +2,7 @@ package dev.clockwise.inspect;
 
 import static dev.clockwise.inspect.Surveys.A;
 import static dev.clockwise.inspect.Surveys.B;
-import static dev.clockwise.inspect.Surveys.NO_REPLY;
+import static dev.clockwise.inspect.Surveys.noReply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
@@ -26,7 +26,7 @@ class SeenVersionsTest {
             long fence, long routerVersion, boolean ignoreRouters, boolean behind) {
         Presence router = new Presence("r", "role", routerVersion, 0, "", true, true);
         SeenVersions.Server server = new SeenVersions.Server(A, fence, true, List.of(router), true);
-        SeenVersions seen = SeenVersions.of(new Survey<>(Map.of(A, Optional.of(server)), Map.of(B, NO_REPLY)));
+        SeenVersions seen = SeenVersions.of(new Survey<>(Map.of(A, Optional.of(server)), Map.of(B, noReply())));
 
         assertThat(seen.ignoringRoutersIf(ignoreRouters)
                         .findAhead("store", STORED)

@@ -11,16 +11,19 @@ import org.jspecify.annotations.Nullable;
 final class Surveys {
     static final Node A = Node.of("a").withAddress("redis://127.0.0.1:1");
     static final Node B = Node.of("b").withAddress("redis://127.0.0.1:2");
-    static final MoveException NO_REPLY = new MoveException("no reply");
 
     private Surveys() {}
+
+    static MoveException noReply() {
+        return new MoveException("no reply");
+    }
 
     /** Returns the survey of one server, which is silent if the answer is null. */
     static <T> Survey<T> of(Node node, @Nullable T answer) {
         return Survey.collect(
                 List.of(node),
                 unused -> answer == null
-                        ? CompletableFuture.failedFuture(NO_REPLY)
+                        ? CompletableFuture.failedFuture(noReply())
                         : CompletableFuture.completedFuture(answer));
     }
 }
