@@ -2,6 +2,7 @@ package dev.clockwise.inspect;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
@@ -11,11 +12,12 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -52,39 +54,93 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
         }
         Stream<Node> targets = running.stream().flatMap(node -> next.topology().node(node.id()).stream());
         try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
-            Map<String, Verdict> before = read(factory, current, running.stream());
-            Map<String, Verdict> after = read(factory, next, targets.filter(reachable));
-            return running.stream()
-                    .filter(node -> {
-                        Verdict old = before.get(node.id());
-                        Verdict target = after.get(node.id());
-                        // Without a scheme, an unreadable server may not be Redis.
-                        return old == null
-                                ? next.replication().isPresent()
-                                        || String.valueOf(node.address()).startsWith("redis")
-                                : (isNeeded(old)
-                                        && (target == null
-                                                || !target.identity()
-                                                        .runId()
-                                                        .equals(old.identity().runId())));
-                    })
-                    .toList();
+            return findSeparated(
+                    read(factory, current, running),
+                    read(factory, next, targets.filter(reachable).toList()));
         }
     }
 
-    /** Returns the in-sync nodes that changes of address have taken off servers which still run. Blocks. */
-    public static List<Node> findLeftBehind(TopologySource store, UnaryOperator<NodeOptions> options) {
+    /**
+     * Checks surveys of the current and the new addresses. A current server that failed counts as needed, and a new one
+     * that failed counts as another server.
+     */
+    List<Node> findSeparated(Survey<Verdict> before, Survey<Verdict> after) {
+        return nodes.stream()
+                .filter(node -> {
+                    Verdict old = before.answers().get(node);
+                    if (old == null) {
+                        // Without a scheme, an unreadable server may not be Redis.
+                        return before.failures().containsKey(node)
+                                && (next.replication().isPresent()
+                                        || String.valueOf(node.address()).startsWith("redis"));
+                    }
+                    return isNeeded(old)
+                            && next.topology()
+                                    .node(node.id())
+                                    .map(after.answers()::get)
+                                    .filter(target -> target.identity()
+                                            .runId()
+                                            .equals(old.identity().runId()))
+                                    .isEmpty();
+                })
+                .toList();
+    }
+
+    /**
+     * The in-sync nodes that changes of address have taken off their servers, with their former addresses.
+     *
+     * @param running those whose servers still run
+     * @param unreadable those whose former addresses accept connections, but do not answer or refuse access
+     */
+    public record LeftBehind(List<Node> running, List<Node> unreadable) {}
+
+    /** Checks the former addresses in the history. A failed server counts as lost only if it is not {@code reachable}. Blocks. */
+    public static LeftBehind findLeftBehind(
+            TopologySource store, Predicate<Node> reachable, UnaryOperator<NodeOptions> options) {
         Revision current = store.current();
         Map<Node, Revision> former = new LinkedHashMap<>();
         for (HistoryEntry entry : current.replication().isPresent() ? store.history() : List.<HistoryEntry>of()) {
             of(entry.revision(), current).nodes.forEach(node -> former.put(node, entry.revision()));
         }
-        return SeenVersions.read(List.copyOf(former.keySet()), options).servers().stream()
-                .map(SeenVersions.Server::node)
-                .flatMap(
-                        node -> new AddressChangeCheck(Objects.requireNonNull(former.get(node)), current, List.of(node))
-                                .findSeparated(any -> true, options).stream())
-                .toList();
+        former.keySet().removeIf(node -> !node.isActive() || !PublishCheck.hasServer(node));
+        LeftBehind result = new LeftBehind(new ArrayList<>(), new ArrayList<>());
+        if (former.isEmpty()) {
+            return result;
+        }
+        try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
+            Survey<Verdict> before = Survey.collect(
+                    former.keySet(),
+                    node -> identities(Objects.requireNonNull(former.get(node))).check(factory.newClient(node)));
+            Survey<Verdict> after = read(
+                    factory,
+                    current,
+                    former.keySet().stream()
+                            .flatMap(node -> current.topology().node(node.id()).stream())
+                            .toList());
+            former.forEach((node, revision) -> {
+                AddressChangeCheck check = new AddressChangeCheck(revision, current, List.of(node));
+                if (before.answers().containsKey(node)) {
+                    result.running.addAll(check.findSeparated(before, after));
+                } else if (check.mayHaveLeftInSyncServer(node, after) && reachable.test(node)) {
+                    result.unreadable.add(node);
+                }
+            });
+        }
+        return result;
+    }
+
+    /** Returns whether the node has kept its incarnation, and its new address is not known to lead to that server. */
+    private boolean mayHaveLeftInSyncServer(Node node, Survey<Verdict> after) {
+        return incarnationOf(node, current).equals(incarnationOf(node, next))
+                && next.topology()
+                        .node(node.id())
+                        .map(after.answers()::get)
+                        .filter(target -> target.identity().isInSyncServerOf(node, next))
+                        .isEmpty();
+    }
+
+    private static Optional<String> incarnationOf(Node node, Revision revision) {
+        return revision.replication().flatMap(state -> state.member(node.id())).map(Member::incarnation);
     }
 
     private boolean isNeeded(Verdict old) {
@@ -94,11 +150,11 @@ public record AddressChangeCheck(Revision current, Revision next, List<Node> nod
                 : old.isTrusted() && server.keys() != 0;
     }
 
-    private static Map<String, Verdict> read(NodeClientFactory factory, Revision revision, Stream<Node> nodes) {
-        Map<String, Verdict> byId = new HashMap<>();
-        new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of)
-                .checkEach(nodes.map(factory::newClient).toList())
-                .forEach((client, verdict) -> byId.put(client.node().id(), verdict));
-        return byId;
+    private static Survey<Verdict> read(NodeClientFactory factory, Revision revision, List<Node> nodes) {
+        return identities(revision).checkEach(nodes, factory::newClient);
+    }
+
+    private static ServerIdentities identities(Revision revision) {
+        return new ServerIdentities(new IdentityVerifier(Instant.now()), revision, List::of);
     }
 }

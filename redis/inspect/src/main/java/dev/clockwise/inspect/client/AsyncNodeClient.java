@@ -74,7 +74,8 @@ public final class AsyncNodeClient implements NodeClient {
         }
         String name = new String(command, StandardCharsets.UTF_8);
         return MoveException.retryable(failureMessage(name, failure.error().text()))
-                .withDisconnect(name);
+                .withDisconnect(name)
+                .withReason(failure.cause());
     }
 
     /** Returns a view that reports error replies as {@link CommandFailure}, so that replication code can classify them. */
