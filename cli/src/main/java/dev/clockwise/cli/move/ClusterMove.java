@@ -61,7 +61,7 @@ final class ClusterMove {
                 ? null
                 : uriPublisher.andThen(uri -> terminal.warn("the seeds in " + location + " are now "
                         + String.join(",", ClusterAddress.parse(uri).seeds())));
-        progress = new MoveProgress(terminal, List.of());
+        progress = new MoveProgress(terminal, List.of(), 0);
         output = new ClusterMoveOutput(terminal, location, settings.credentials(), settings.json(), progress);
     }
 

@@ -92,6 +92,9 @@ public final class MoveCommand implements Callable<Integer> {
     /** The big keys already reported by the preflight check. */
     private List<BigKey> knownBigKeys = List.of();
 
+    /** The number of keys to copy according to the preflight check; 0 if it has not run. */
+    private long plannedKeys;
+
     /** Whether replication is enabled before or after the move. */
     private boolean replicated;
 
@@ -283,6 +286,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     private boolean confirm(Preflight preflight, Throttle throttle) {
         knownBigKeys = preflight.bigKeys();
+        plannedKeys = preflight.keys();
         jsonReport.add(preflight);
         if (!onlyDatabasesChange) {
             printText(() -> text.printEstimate(preflight, throttle, replicated));
@@ -323,14 +327,16 @@ public final class MoveCommand implements Callable<Integer> {
     @SuppressWarnings("try") // the signal handler only needs to stay open
     private int run(
             TopologyLocation location, TopologySource source, MoveOptions options, Function<Mover, MoveOutcome> work) {
-        MoveProgress progress =
-                replicated ? MoveProgress.forReplicated(terminal) : new MoveProgress(terminal, knownBigKeys);
+        MoveProgress progress = replicated
+                ? MoveProgress.forReplicated(terminal)
+                : new MoveProgress(terminal, knownBigKeys, plannedKeys);
         try (MoveReporter reporter = new MoveReporter(
                         progressTopologies.stream()
                                 .flatMap(topology -> MoveReporter.reportingNodes(topology).stream())
                                 .toList(),
                         credentials.applyTo(NodeOptions.of("clockwise")));
-                Mover mover = Mover.open(source, options.withListener(new PublishingProgress(progress, reporter)));
+                Mover mover = Mover.open(
+                        source, options.withListener(new PublishingProgress(progress, reporter, plannedKeys)));
                 ShutdownSignal signal = new ShutdownSignal(mover::stop)) {
             Revision before = source.current();
             MoveOutcome outcome;

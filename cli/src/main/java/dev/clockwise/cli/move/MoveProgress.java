@@ -33,6 +33,7 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
 
     private final Terminal terminal;
     private final boolean replicated;
+    private final long plannedKeys;
     private final ExecutorService printer =
             Executors.newSingleThreadExecutor(task -> new Thread(task, "clockwise-progress"));
     private final Set<String> reportedBigKeys = new HashSet<>();
@@ -43,20 +44,21 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     private long stepStartNanos;
     private long lastReportNanos;
 
-    /** Creates a display that does not report {@code knownBigKeys} again. */
-    MoveProgress(Terminal terminal, List<BigKey> knownBigKeys) {
-        this(terminal, false);
+    /** Creates a display that counts up to {@code plannedKeys}, and does not report {@code knownBigKeys} again. */
+    MoveProgress(Terminal terminal, List<BigKey> knownBigKeys, long plannedKeys) {
+        this(terminal, false, plannedKeys);
         knownBigKeys.forEach(bigKey -> reportedBigKeys.add(bigKey.label()));
     }
 
-    private MoveProgress(Terminal terminal, boolean replicated) {
+    private MoveProgress(Terminal terminal, boolean replicated, long plannedKeys) {
         this.terminal = terminal;
         this.replicated = replicated;
+        this.plannedKeys = plannedKeys;
     }
 
     /** Creates a display for a replicated topology, where the total number of keys is not known in advance. */
     public static MoveProgress forReplicated(Terminal terminal) {
-        return new MoveProgress(terminal, true);
+        return new MoveProgress(terminal, true, 0);
     }
 
     @Override
@@ -90,9 +92,9 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
         if (replicated) {
             updateStatus(Formatting.plural(copied.keys(), "key") + suffix);
         } else if (step == Step.COPY || step == Step.PAUSE) {
-            long totalKeys = Math.max(copied.keys(), copied.expectedKeys());
+            long totalKeys = Math.max(copied.keys(), plannedKeys);
             String bar = Bars.of((double) copied.keys() / Math.max(1, totalKeys), BAR_WIDTH);
-            String keys = copied.keys() == totalKeys && copied.waiting() > 0
+            String keys = copied.keys() >= copied.expectedKeys() && copied.waiting() > 0
                     ? Formatting.plural(copied.waiting(), "changed key") + " still to copy"
                     : Formatting.count(copied.keys()) + " of " + Formatting.plural(totalKeys, "key");
             updateStatus(

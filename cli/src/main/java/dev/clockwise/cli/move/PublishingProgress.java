@@ -17,37 +17,53 @@ final class PublishingProgress implements MoveListener {
 
     private final MoveListener delegate;
     private final MoveReporter reporter;
+    private final long plannedKeys;
     private Step step = Step.BEGIN;
     private long copiedKeys;
 
-    PublishingProgress(MoveListener delegate, MoveReporter reporter) {
+    /** Reports the preflight's count, {@code plannedKeys}, as the total. The scan's own estimate keeps changing. */
+    PublishingProgress(MoveListener delegate, MoveReporter reporter, long plannedKeys) {
         this.delegate = delegate;
         this.reporter = reporter;
+        this.plannedKeys = plannedKeys;
     }
 
     private void publish(long done, long total) {
         reporter.publish(new MoveReport(step.name().toLowerCase(Locale.ROOT), done, total, List.of()));
     }
 
+    private boolean isCleaningUp() {
+        return step == Step.REMOVE || step == Step.CANCEL;
+    }
+
     @Override
     public void onStep(Step newStep) {
         step = newStep;
-        publish(0, 0);
+        if (step == Step.BEGIN) {
+            copiedKeys = 0;
+        }
+        if (isCleaningUp()) {
+            publish(0, copiedKeys);
+        } else {
+            publish(copiedKeys, plannedKeys);
+        }
         delegate.onStep(newStep);
     }
 
     @Override
     public void onCopyProgress(CopyProgress stats) {
         copiedKeys = stats.keys();
-        if (step == Step.COPY) {
-            publish(copiedKeys, stats.expectedKeys() == 0 ? 0 : Math.max(copiedKeys, stats.expectedKeys()));
+        if (!isCleaningUp()) {
+            publish(copiedKeys, plannedKeys);
         }
         delegate.onCopyProgress(stats);
     }
 
     @Override
     public void onRemoved(long keys) {
-        publish(keys, keys <= copiedKeys ? copiedKeys : 0);
+        if (isCleaningUp()) {
+            publish(keys, keys <= copiedKeys ? copiedKeys : 0);
+        }
         delegate.onRemoved(keys);
     }
 

@@ -34,7 +34,7 @@ class MoveProgressTest {
                 80,
                 clock::get,
                 (nanos, task) -> () -> {});
-        try (MoveProgress progress = new MoveProgress(terminal, List.of(bigKey("named")))) {
+        try (MoveProgress progress = new MoveProgress(terminal, List.of(bigKey("named")), 10_000_000)) {
             // Holding the stream's monitor blocks writes from other threads.
             synchronized (err) {
                 progress.onStep(Step.COPY);
@@ -44,7 +44,7 @@ class MoveProgressTest {
                     progress.onCopyProgress(new CopyProgress(
                             second * 1_000_000,
                             second << 30,
-                            10_000_000,
+                            second * 1_500_000, // the scan's own estimate, which is not shown
                             3,
                             Duration.ofMinutes(10),
                             Duration.ofMinutes(25),

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
  * {@code CLIENT LIST} and disappears when the mover exits.
  *
  * @param step the name of the current step
- * @param done the number of keys (or slots, for Redis Cluster) processed in this step
- * @param total the estimated total, or 0 if unknown
+ * @param done the number of keys (or slots, for Redis Cluster) copied so far; during the cleanup, those deleted
+ * @param total the estimated total, which {@code done} may exceed, or 0 if unknown
  * @param flows the slot transfers of a Redis Cluster move; otherwise empty
  */
 public record MoveReport(String step, long done, long total, List<SlotFlow> flows) {
