@@ -5,6 +5,7 @@ import static dev.clockwise.server.admin.status.JsonFields.items;
 import static dev.clockwise.server.admin.status.JsonFields.number;
 import static dev.clockwise.server.admin.status.JsonFields.object;
 import static dev.clockwise.server.admin.status.JsonFields.text;
+import static dev.clockwise.server.admin.status.JsonFields.texts;
 
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
@@ -25,6 +26,7 @@ final class StatusText {
 
     private static final String NONE = "-";
     private static final int MAX_PROBLEMS = 20;
+    private static final int MAX_PREFIXES = 20;
     private static final int MAX_REJECTIONS = 5;
 
     private final Terminal terminal;
@@ -48,6 +50,7 @@ final class StatusText {
                 + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
                 + " readable, "
                 + percent(health, "writableShare") + " writable (" + text(health, "method") + ")");
+        printPlacement(cluster);
         if (health.find("unsharded") instanceof Mapping unsharded) {
             terminal.println(
                     "Shares cover only the sharded keys. The unsharded keys of " + text(unsharded, "node") + " are "
@@ -56,7 +59,7 @@ final class StatusText {
                                     : text(unsharded, "readable").equals("true") ? "read-only." : "unavailable."));
         }
         terminal.println();
-        printNodes(items(cluster, "nodes"));
+        printNodes(cluster);
         printProblems(items(health, "problems"));
         if (cluster.find("rejections") != null) { // routers of earlier releases do not send this field
             List<Mapping> rejections = items(cluster, "rejections").stream()
@@ -85,9 +88,35 @@ final class StatusText {
                         terminal.println("resync of " + text(resync, "node") + ": " + progress(resync) + " keys"));
     }
 
-    private void printNodes(List<Mapping> nodes) {
+    private void printPlacement(Mapping cluster) {
+        if (cluster.find("placement") == null) {
+            return; // routers of earlier releases do not send these fields
+        }
+        terminal.println("placement: " + text(cluster, "placement")
+                + (isNull(cluster, "hashTag") ? "" : ", hash tag " + text(cluster, "hashTag")) + ", "
+                + Formatting.plural((long) number(cluster, "databases"), "database"));
+        if (cluster.find("sharding") instanceof Mapping sharding) {
+            List<String> prefixes = texts(sharding, "shardPrefixes").stream()
+                    .map(Formatting::quoted)
+                    .toList();
+            terminal.println(
+                    "shard prefixes: " + (prefixes.isEmpty() ? "none" : Formatting.list(prefixes, MAX_PREFIXES)));
+        }
+    }
+
+    private void printNodes(Mapping cluster) {
+        String unshardedNode =
+                object(cluster, "health").find("unsharded") instanceof Mapping keys ? text(keys, "node") : null;
+        // Routers of earlier releases do not send this field.
+        List<Mapping> joining = cluster.find("move") instanceof Mapping move && move.find("joining") != null
+                ? items(move, "joining")
+                : List.of();
         TextTable table = new TextTable("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
-        for (Mapping node : nodes) {
+        for (Mapping node : items(cluster, "nodes")) {
+            if (text(node, "state").equals("drained")
+                    && joining.stream().anyMatch(other -> text(other, "id").equals(text(node, "id")))) {
+                continue;
+            }
             // Routers of earlier releases do not send this field.
             String noCount = node.find("countedUnder") == null || isNull(node, "countedUnder")
                     ? NONE
@@ -98,11 +127,13 @@ final class StatusText {
                             ? "restarted or flushed"
                             : text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
                     textOrNone(node, "zone"),
-                    percent(node, "share"),
+                    percent(node, "share") + (text(node, "id").equals(unshardedNode) ? " + unsharded" : ""),
                     isNull(node, "keys") ? noCount : count(node, "keys"),
                     bytes(node, "usedBytes") + (isNull(node, "maxBytes") ? "" : " of " + bytes(node, "maxBytes")),
                     textOrNone(node, "address"));
         }
+        joining.forEach(node -> table.addRow(
+                text(node, "id"), "joining", textOrNone(node, "zone"), NONE, NONE, NONE, textOrNone(node, "address")));
         table.print(terminal);
     }
 

@@ -363,6 +363,11 @@ public final class Fleet implements AutoCloseable {
         return sourceError instanceof StoreException storeError ? storeError.getMessage() : resolver.error();
     }
 
+    /** Returns whether {@link #storeAway} is about the cluster that the topology document refers to. */
+    public boolean isReferencedClusterAway() {
+        return !(sourceError instanceof StoreException) && resolver.error() != null;
+    }
+
     /**
      * Checks that a router can serve a revision.
      *

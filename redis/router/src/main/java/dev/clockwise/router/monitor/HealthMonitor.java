@@ -166,6 +166,11 @@ public final class HealthMonitor {
         return cached.health();
     }
 
+    /** Returns whether a node refuses to select the last of the topology's databases. */
+    public boolean refusesSelect(Node node) {
+        return probe.databaseProblemOf(node) != null;
+    }
+
     private void addSentinelProblems(Node node, List<HealthProblem> problems) {
         SentinelStatus status = loop.sentinelStatus(node);
         if (!status.unreachable().isEmpty()) {

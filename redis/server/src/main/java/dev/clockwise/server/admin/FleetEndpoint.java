@@ -24,6 +24,7 @@ import dev.clockwise.server.admin.status.ServedCluster;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.json.Json;
+import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,7 +79,6 @@ final class FleetEndpoint implements AdminEndpoint {
                     .number("port", cluster.listener().address().getPort())
                     .number("version", table.version())
                     .text("method", balance.method().toString())
-                    .sharding(table.topology())
                     .number("commandsPerSecond", Math.round(fleet.commandsPerSecond()))
                     .objects("headlines", Headline.of(fleet), item -> writeHeadline(json, item));
             writePlacement(json, table);
@@ -91,14 +91,16 @@ final class FleetEndpoint implements AdminEndpoint {
         });
     }
 
-    private static void writePlacement(Json json, RoutingTable table) {
+    static void writePlacement(Json json, RoutingTable table) {
         HashTag tag = table.placement().keyHash().tag();
         json.text(
                         "placement",
                         table.isCluster()
                                 ? "Redis Cluster slots"
                                 : table.topology().rule().type())
-                .text("hashTag", tag == null ? null : "" + tag.open() + tag.close());
+                .text("hashTag", tag == null ? null : "" + tag.open() + tag.close())
+                .number("databases", table.topology().databases())
+                .sharding(table.topology());
     }
 
     private static long countDownNodes(ServedCluster cluster) {
@@ -123,9 +125,9 @@ final class FleetEndpoint implements AdminEndpoint {
     }
 
     private static void writeNodes(Json json, FleetSnapshot fleet) {
-        long totalCommands = fleet.totalCommands();
+        long shardedCommands = fleet.shardedCommands();
         List<NodeRow> listed = fleet.rows().stream()
-                .sorted(Comparator.comparingInt(row -> -FleetSnapshot.severity(row, totalCommands)))
+                .sorted(Comparator.comparingInt(row -> -FleetSnapshot.severity(row, shardedCommands)))
                 .limit(MAX_NODES)
                 .toList();
         int[] index = {0};
@@ -134,6 +136,7 @@ final class FleetEndpoint implements AdminEndpoint {
             ReplicaSnapshot replica = row.snapshot().replica();
             FleetProbe.NodeUsage usage = row.usage();
             json.text("id", row.node().id())
+                    .text("address", RedactedAddress.of(row.node()))
                     .weight("weight", row.node().weight())
                     .text("state", fleet.stateOf(row))
                     .text(
@@ -146,7 +149,7 @@ final class FleetEndpoint implements AdminEndpoint {
                                             .map(HealthProblem::detail)
                                             .orElse(row.snapshot().cause()),
                                     MAX_TEXT_LENGTH))
-                    .number("trouble", FleetSnapshot.severity(row, totalCommands))
+                    .number("trouble", FleetSnapshot.severity(row, shardedCommands))
                     .number("share", row.share())
                     .numberOrNull("storedShare", row.storedShare())
                     .number("commandsPerSecond", Math.round(traffic.rate()))
@@ -159,7 +162,7 @@ final class FleetEndpoint implements AdminEndpoint {
                             "history",
                             index[0]++ < MAX_NODES_WITH_HISTORY ? traffic.history() : List.<Long>of(),
                             json::number);
-            writeNullable(json, "times", FleetSnapshot.loadRatio(row, totalCommands));
+            writeNullable(json, "times", FleetSnapshot.loadRatio(row, shardedCommands));
             writeNullable(json, "p99Millis", traffic.p99Millis());
         });
     }
@@ -180,6 +183,13 @@ final class FleetEndpoint implements AdminEndpoint {
             KeyFlows flows = fleet.flows();
             json.object("move", () -> {
                 json.text("step", report.step()).number("done", report.done()).number("total", report.total());
+                // Not under "nodes", where earlier releases of clockwise status would count them as unavailable.
+                json.objects(
+                        "joining",
+                        fleet.table().joining().stream().limit(MAX_NODES).toList(),
+                        node -> json.text("id", node.id())
+                                .text("address", RedactedAddress.of(node))
+                                .text("zone", node.zone()));
                 if (flows != null) {
                     flows.write(json);
                 }

@@ -56,6 +56,7 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("topology", view.target().topology())
                 .text("nodeOptions", view.target().nodeOptions())
                 .text("storeAway", fleet.cluster().fleet().storeAway())
+                .bool("clusterAway", view.clusterAway())
                 .bool("storeBehind", view.storeBehind())
                 .text(
                         "placementFingerprint",
@@ -64,6 +65,7 @@ final class StatusEndpoint implements AdminEndpoint {
                 .object("health", () -> HealthJson.write(json, fleet.health()))
                 .objects("headlines", Headline.of(fleet), headline -> FleetEndpoint.writeHeadline(json, headline))
                 .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));
+        FleetEndpoint.writePlacement(json, fleet.table());
         FleetEndpoint.writeRouters(json, fleet);
         FleetEndpoint.writeRejections(json, fleet.cluster());
         FleetEndpoint.writeMoveAndResyncs(json, fleet);
@@ -76,6 +78,8 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("address", RedactedAddress.of(row.node()))
                 .text("state", fleet.stateOf(row))
                 .bool("connectionRefused", fleet.isConnectionRefused(row))
+                .bool("waitingForStore", fleet.isWaitingForStore(row))
+                .bool("selectRefused", fleet.cluster().monitor().refusesSelect(row.node()))
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())

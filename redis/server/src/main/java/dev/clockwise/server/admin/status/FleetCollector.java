@@ -1,6 +1,7 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.topology.HistoryEntry;
@@ -61,6 +62,8 @@ public final class FleetCollector implements AutoCloseable {
                         kind.servedShare(nodeShare.node(), nodeShare.share().toDouble())));
         Map<String, Double> stored =
                 table.revision().storedReplicas() > 1 ? storedShares(table).getNow(Map.of()) : shares;
+        String unshardedNode =
+                table.topology().sharding().map(Sharding::unshardedNode).orElse(null);
         List<FleetSnapshot.NodeRow> rows = NodeSnapshot.fromHealthChecks(cluster, table).stream()
                 .map(node -> new FleetSnapshot.NodeRow(
                         node,
@@ -68,6 +71,7 @@ public final class FleetCollector implements AutoCloseable {
                         stored.isEmpty()
                                 ? null
                                 : stored.getOrDefault(node.node().id(), 0.0),
+                        node.node().id().equals(unshardedNode),
                         nodeHistory.statsOf(node.status()),
                         probe.usageOf(node.node())))
                 .toList();

@@ -39,11 +39,16 @@ public record FleetSnapshot(
      */
     private static final double ERROR_RATE_THRESHOLD = 0.1;
 
-    /** One node, with the shares of the keys that it owns and that it stores (null until computed). */
+    /**
+     * One node, with the shares of the keys that it owns and that it stores (null until computed).
+     *
+     * @param unsharded whether it also owns all unsharded keys, which the shares do not cover
+     */
     public record NodeRow(
             NodeSnapshot snapshot,
             double share,
             @Nullable Double storedShare,
+            boolean unsharded,
             NodeHistory.TrafficStats traffic,
             FleetProbe.@Nullable NodeUsage usage) {
 
@@ -101,14 +106,28 @@ public record FleetSnapshot(
         return cluster.fleet().controlLoop().failsToConnect(row.node(), DisconnectReason.Kind.NOT_LISTENING);
     }
 
+    public boolean isWaitingForStore(NodeRow row) {
+        return cluster.fleet().controlLoop().failsToConnect(row.node(), DisconnectReason.Kind.STORE_UNREADABLE);
+    }
+
     /** Returns the id of another node whose row has the key count and memory of this node's server, or null. */
     public @Nullable String countedUnder(NodeRow row) {
         String id = table.sharedServers().representativeOf(row.node()).id();
         return id.equals(row.node().id()) ? null : id;
     }
 
-    public long totalCommands() {
-        return rows.stream().mapToLong(row -> row.traffic().commands()).sum();
+    /** Returns the number of recent commands for sharded keys. The unsharded node's part is estimated from its share. */
+    public long shardedCommands() {
+        long commands = rows.stream()
+                .filter(row -> !row.unsharded())
+                .mapToLong(row -> row.traffic().commands())
+                .sum();
+        double share = 1
+                - rows.stream()
+                        .filter(NodeRow::unsharded)
+                        .mapToDouble(NodeRow::share)
+                        .sum();
+        return share > 0 ? Math.round(commands / share) : 0;
     }
 
     public double commandsPerSecond() {
@@ -116,20 +135,21 @@ public record FleetSnapshot(
     }
 
     /**
-     * Returns the node's fraction of all commands divided by its share of keys, or null if there is too little data.
+     * Returns the node's fraction of the {@link #shardedCommands} divided by its share of keys. Null if there is too
+     * little data, and for the unsharded node, whose load does not follow from its share.
      */
-    public static @Nullable Double loadRatio(NodeRow row, long totalCommands) {
-        return totalCommands < MIN_COMMANDS || row.share() == 0
+    public static @Nullable Double loadRatio(NodeRow row, long shardedCommands) {
+        return shardedCommands < MIN_COMMANDS || row.share() == 0 || row.unsharded()
                 ? null
-                : row.traffic().commands() / row.share() / totalCommands;
+                : row.traffic().commands() / row.share() / shardedCommands;
     }
 
     /**
      * Returns a sort key; nodes with higher values are listed first. It is coarse so that the order is stable between
      * refreshes.
      */
-    public static int severity(NodeRow row, long totalCommands) {
-        Double ratio = loadRatio(row, totalCommands);
+    public static int severity(NodeRow row, long shardedCommands) {
+        Double ratio = loadRatio(row, shardedCommands);
         if (row.isDown()
                 || row.isOutOfSync()
                 || row.hasHighErrorRate()

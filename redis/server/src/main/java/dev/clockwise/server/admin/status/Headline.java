@@ -8,6 +8,7 @@ import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.rejection.RejectionMeter;
 import dev.clockwise.server.admin.status.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
+import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +38,8 @@ public record Headline(
         String command) {
 
     private static final int MAX_ID_LENGTH = 28;
+    private static final int MAX_ADDRESS_LENGTH = 200;
+    private static final int MAX_LISTED_ADDRESSES = 3;
 
     /** The urgency of a headline, highest first. */
     public enum Level {
@@ -104,6 +107,26 @@ public record Headline(
         return count == 1 ? shortId(first) + " " + singular : Formatting.count(count) + " nodes " + plural;
     }
 
+    /** Returns a sentence with the nodes' addresses, without credentials, and a space. Empty if there are no nodes. */
+    static String describeAddresses(List<Node> nodes) {
+        return switch (nodes.size()) {
+            case 0 -> "";
+            case 1 -> "Address: " + shortAddress(nodes.get(0)) + ". ";
+            default ->
+                "Addresses: "
+                        + Formatting.list(
+                                nodes.stream()
+                                        .map(node -> shortId(node) + " at " + shortAddress(node))
+                                        .toList(),
+                                MAX_LISTED_ADDRESSES)
+                        + ". ";
+        };
+    }
+
+    private static String shortAddress(Node node) {
+        return Formatting.truncate(Objects.requireNonNullElse(RedactedAddress.of(node), node.id()), MAX_ADDRESS_LENGTH);
+    }
+
     private static String describeCause(NodeRow row) {
         String reason = Formatting.truncate(row.snapshot().status().why(), 110);
         return "Cause: " + reason + ". ";
@@ -122,7 +145,12 @@ public record Headline(
                 : step.equals("remove") ? "A move is cleaning up." : "A move is in progress.";
         RoutingTable table = fleet.table();
         String title = table.isMoving() ? FleetKind.of(table.afterMove()).incomingMoveTitle(progress) : progress;
-        String text = FleetKind.of(table).describeMove(table, step);
+        List<Node> joining = table.joining();
+        String text = (joining.isEmpty()
+                        ? ""
+                        : describeNodes(joining.get(0), joining.size(), "is joining. ", "are joining. "))
+                + describeAddresses(joining)
+                + FleetKind.of(table).describeMove(table, step);
         return Optional.of(new Headline(
                 Level.WORKING,
                 "move",
@@ -159,7 +187,8 @@ public record Headline(
                         Level.WARNING,
                         "suspect",
                         describeNodes(suspects, "failed a health check.", "failed a health check."),
-                        describeCause(first)
+                        describeAddresses(suspects.stream().map(NodeRow::node).toList())
+                                + describeCause(first)
                                 + (first.isDown()
                                         ? "The node accepts connections again."
                                         : "Nodes are marked down after "
@@ -185,7 +214,8 @@ public record Headline(
                                         first.traffic().errorRate()
                                                 / first.traffic().rate())) + " of the commands on "
                                 + shortId(first.node()) + " failed in the last " + NodeHistory.WINDOW_SECONDS
-                                + " s. If this continues, run INFO errorstats on that node.",
+                                + " s. If this continues, run INFO errorstats on that node, at "
+                                + shortAddress(first.node()) + ".",
                         null,
                         ""));
     }

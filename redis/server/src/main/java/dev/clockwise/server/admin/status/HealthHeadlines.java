@@ -5,8 +5,6 @@ import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.Verdict;
-import dev.clockwise.router.node.DisconnectReason;
-import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
@@ -103,7 +101,7 @@ public final class HealthHeadlines {
 
     private static Topic topicOf(Report report, List<RouterView> views) {
         HealthProblem problem = report.problem();
-        if (isWaitingForStore(problem)) {
+        if (report.view().isWaitingForStore(problem)) {
             return new Topic(HealthCause.STALE_TOPOLOGY, null); // routers of earlier releases report the node as down
         }
         // An isolated router's problems say nothing about the nodes, unless a node's machine has refused a connection.
@@ -125,10 +123,6 @@ public final class HealthHeadlines {
             default -> false;
         };
         return isCutOff ? new Topic(HealthCause.NODE_DOWN, view.router()) : new Topic(cause, null);
-    }
-
-    private static boolean isWaitingForStore(HealthProblem problem) {
-        return problem.detail().equals(DisconnectReason.STORE_UNREADABLE.text());
     }
 
     private static boolean isReachedOnlyByOthers(String nodeId, RouterView view, List<RouterView> views) {
@@ -337,10 +331,13 @@ public final class HealthHeadlines {
     }
 
     private String rejectionRemedy() {
+        if (worst.unwritable() == 0 && view.nodeWith(worst).anyMatch(NodeView::selectRefused)) {
+            return "A new databases setting needs a restart, so save the server's data first.";
+        }
+        // The detail of a failed write is the server's own reply, which starts with a Redis error code.
         return switch (worst.detail().split(" ", 2)[0]) {
             case "OOM" -> "Raise its maxmemory, or add a node.";
             case "BUSY" -> "Wait for the script, or send SCRIPT KILL.";
-            case "SELECT" -> "A new databases setting needs a restart, so save the server's data first.";
             case "LOADING" -> "Wait until it has loaded its data.";
             case "NOREPLICAS" -> "Repair its replicas, or lower min-replicas-to-write.";
             default ->
@@ -373,7 +370,8 @@ public final class HealthHeadlines {
                         "refill",
                         Headline.describeNodes(
                                 Node.of(resyncing.get(0).id()), resyncing.size(), "is resyncing.", "are resyncing."),
-                        "The other nodes are serving its keys. Do not restart another node until it is in sync.",
+                        describeAddresses(resyncing.stream())
+                                + "The other nodes are serving its keys. Do not restart another node until it is in sync.",
                         null,
                         "");
     }
@@ -392,9 +390,8 @@ public final class HealthHeadlines {
 
     private Headline waitingForStore() {
         int count = (int) reports.stream()
-                .map(Report::problem)
-                .filter(HealthHeadlines::isWaitingForStore)
-                .map(problem -> problem.node().id())
+                .filter(report -> report.view().isWaitingForStore(report.problem()))
+                .map(report -> report.problem().node().id())
                 .distinct()
                 .count();
         return headline(
@@ -412,7 +409,7 @@ public final class HealthHeadlines {
     }
 
     private Headline staleTopology() {
-        if (isWaitingForStore(worst)) {
+        if (view.isWaitingForStore(worst)) {
             return waitingForStore();
         }
         if (worst.unwritable() > 0) {
@@ -428,9 +425,7 @@ public final class HealthHeadlines {
                 .toList();
         String title = !view.storeAway()
                 ? "The new topology was rejected."
-                : ClusterReference.isClusterUri(worst.detail())
-                        ? "The cluster topology cannot be read."
-                        : "The store is unreachable.";
+                : view.clusterAway() ? "The cluster topology cannot be read." : "The store is unreachable.";
         return headline(
                 "store",
                 title,
@@ -457,7 +452,7 @@ public final class HealthHeadlines {
                 failing ? Level.FAILING : Level.WARNING,
                 kind,
                 failing && worst.equals(health.problems().get(0)) ? title + " " + describeImpact() : title,
-                text,
+                describeAddresses(affectedNodes()) + text,
                 since,
                 command);
     }
@@ -493,6 +488,11 @@ public final class HealthHeadlines {
 
     private String describeNodes(String singular, String plural) {
         return Headline.describeNodes(worst.node(), affectedIds().size(), singular, plural);
+    }
+
+    private static String describeAddresses(Stream<NodeView> nodes) {
+        return Headline.describeAddresses(nodes.map(node -> Node.of(node.id()).withAddress(node.address()))
+                .toList());
     }
 
     private String describeCause() {

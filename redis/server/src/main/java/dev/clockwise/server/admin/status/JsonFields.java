@@ -25,6 +25,12 @@ public final class JsonFields {
                 .toList();
     }
 
+    public static List<String> texts(Mapping fields, String name) {
+        return fields.require(ERROR_CONTEXT, name).sequence(name).items().stream()
+                .map(item -> item.text(name))
+                .toList();
+    }
+
     public static String text(Mapping fields, String name) {
         Value value = fields.require(ERROR_CONTEXT, name);
         return value instanceof Scalar scalar ? scalar.text() : value.text(name);

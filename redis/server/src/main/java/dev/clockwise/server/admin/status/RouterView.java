@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param backend {@code standalone}, {@code replicated} or {@code cluster}
  * @param connectedRouters the number of routers in one node's client list; 0 if that is unknown
  * @param storeAway whether the router cannot read the topology store
+ * @param clusterAway whether the unreadable store is a Redis Cluster
  * @param storeBehind whether the router or a server has seen a newer topology than the store has
  * @param replicationProblem why a failover or resync is blocked, or null
  */
@@ -30,6 +31,7 @@ public record RouterView(
         int connectedRouters,
         boolean moving,
         boolean storeAway,
+        boolean clusterAway,
         boolean storeBehind,
         @Nullable String replicationProblem,
         CommandTarget target) {
@@ -58,6 +60,8 @@ public record RouterView(
      * One node, as the router sees it.
      *
      * @param address the address without credentials, or the id if the node has none
+     * @param waitingForStore whether the server answers, but is not used until the topology store can be read
+     * @param selectRefused whether the server refuses one of the topology's databases
      * @param sync the replication state, or null without replication
      */
     public record NodeView(
@@ -65,6 +69,8 @@ public record RouterView(
             String address,
             State state,
             boolean connectionRefused,
+            boolean waitingForStore,
+            boolean selectRefused,
             @Nullable String sync,
             double share) {
 
@@ -95,6 +101,7 @@ public record RouterView(
                 fleet.peers().routers().size(),
                 fleet.isMoving(),
                 fleet.cluster().fleet().storeAway() != null,
+                fleet.cluster().isClusterAway(),
                 fleet.cluster().fleet().isStoreBehind(),
                 fleet.cluster().router().replicationMeter().problem(),
                 fleet.cluster().target());
@@ -108,6 +115,8 @@ public record RouterView(
                         RedactedAddress.of(row.node()), row.node().id()),
                 State.parse(fleet.stateOf(row)),
                 fleet.isConnectionRefused(row),
+                fleet.isWaitingForStore(row),
+                fleet.cluster().monitor().refusesSelect(row.node()),
                 replica == null ? null : replica.member().state().word(),
                 row.share());
     }
@@ -133,10 +142,16 @@ public record RouterView(
 
     /** Returns whether a node is down because nothing listens at its address, as opposed to not responding. */
     boolean isRefused(HealthProblem problem) {
-        return problem.cause() == HealthCause.NODE_DOWN
-                && nodes.stream()
-                        .anyMatch(node -> node.connectionRefused
-                                && node.id.equals(problem.node().id()));
+        return problem.cause() == HealthCause.NODE_DOWN && nodeWith(problem).anyMatch(NodeView::connectionRefused);
+    }
+
+    boolean isWaitingForStore(HealthProblem problem) {
+        return problem.isNodeFault() && nodeWith(problem).anyMatch(NodeView::waitingForStore);
+    }
+
+    /** Returns the node that has a problem, or nothing if the problem is not about a node of the topology. */
+    Stream<NodeView> nodeWith(HealthProblem problem) {
+        return nodes.stream().filter(node -> node.id.equals(problem.node().id()));
     }
 
     boolean canUseStore() {

@@ -10,6 +10,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.util.List;
@@ -31,11 +32,18 @@ public final class RouterViewParser {
         List<HealthProblem> problems = items(health, "problems").stream()
                 .flatMap(RouterViewParser::parseProblem)
                 .toList();
+        // Routers of earlier releases lack these two fields, and report the facts only as text.
         boolean storeAway = fields.find("storeAway") != null
                 ? !isNull(fields, "storeAway")
                 : items(fields, "headlines").stream()
                         .anyMatch(headline ->
                                 text(headline, "title").matches(".*(store is unreachable|cannot be read)\\."));
+        boolean clusterAway = flagOr(
+                fields,
+                "clusterAway",
+                problems.stream()
+                        .anyMatch(problem -> problem.cause() == HealthCause.STALE_TOPOLOGY
+                                && ClusterReference.isClusterUri(problem.detail())));
         return new RouterView(
                 adminUrl,
                 text(fields, "backend"),
@@ -47,6 +55,7 @@ public final class RouterViewParser {
                 items(fields, "routers").size(),
                 !isNull(fields, "move"),
                 storeAway,
+                clusterAway,
                 Boolean.parseBoolean(textOrNull(fields, "storeBehind")),
                 textOrNull(fields, "replicationProblem"),
                 new CommandTarget(textOr(fields, "topology", ""), textOr(fields, "nodeOptions", "")));
@@ -76,20 +85,39 @@ public final class RouterViewParser {
 
     private static NodeView parseNode(Mapping node, List<HealthProblem> problems) {
         String id = text(node, "id");
-        // Routers of earlier releases report a refused connection only as text.
-        boolean refused = node.find("connectionRefused") != null
-                ? Boolean.parseBoolean(text(node, "connectionRefused"))
-                : problems.stream()
+        // Routers of earlier releases lack these three fields, and report the facts only as text.
+        List<HealthProblem> own = problems.stream()
+                .filter(problem -> problem.node().id().equals(id))
+                .toList();
+        boolean refused = flagOr(
+                node,
+                "connectionRefused",
+                own.stream()
                         .anyMatch(problem -> problem.cause() == HealthCause.NODE_DOWN
-                                && problem.node().id().equals(id)
-                                && problem.detail().contains("Connection refused"));
+                                && problem.detail().contains("Connection refused")));
+        boolean waitingForStore = flagOr(
+                node,
+                "waitingForStore",
+                own.stream()
+                        .anyMatch(problem ->
+                                problem.detail().contains("lost its fence, and the topology store is unreadable")));
+        boolean selectRefused = flagOr(
+                node,
+                "selectRefused",
+                own.stream().anyMatch(problem -> problem.detail().startsWith("SELECT ")));
         return new NodeView(
                 id,
                 textOr(node, "address", id),
                 RouterView.State.parse(text(node, "state")),
                 refused,
+                waitingForStore,
+                selectRefused,
                 textOrNull(node, "sync"),
                 number(node, "share"));
+    }
+
+    private static boolean flagOr(Mapping fields, String name, boolean fallback) {
+        return fields.find(name) == null ? fallback : Boolean.parseBoolean(text(fields, name));
     }
 
     private static @Nullable String textOrNull(Mapping fields, String name) {

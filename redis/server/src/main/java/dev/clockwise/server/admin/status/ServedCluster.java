@@ -1,6 +1,7 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Balance;
+import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.monitor.BalanceCache;
@@ -51,6 +52,11 @@ public final class ServedCluster {
 
     public TopologySource source() {
         return listener.source();
+    }
+
+    /** Returns whether the topology cannot be read from a Redis Cluster, as opposed to a store. */
+    boolean isClusterAway() {
+        return source() instanceof ClusterSource ? fleet().storeAway() != null : fleet().isReferencedClusterAway();
     }
 
     public RedisRouter router() {

@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.ForeignDocument;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RouterViewParserTest {
     @Test
@@ -21,6 +25,37 @@ class RouterViewParserTest {
         assertThat(isRefused("", "connection timed out")).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            waitingForStore | stale-topology | is waiting for the topology store | the server has lost its fence, and the topology store is unreadable: keys
+            selectRefused   | node-refuses   | A new databases setting           | SELECT 3 is refused
+            clusterAway     | stale-topology | cluster topology cannot be read   | cluster://seed:6379: timed out
+            """)
+    void adviceFollowsTheFieldAndOnlyWithoutItTheDetail(String field, String cause, String advice, String detail) {
+        assertThat(adviceFor(", \"" + field + "\": true", cause, "reworded")).contains(advice);
+        assertThat(adviceFor(", \"" + field + "\": false", cause, detail)).doesNotContain(advice);
+        assertThat(adviceFor("", cause, detail)).contains(advice);
+        assertThat(adviceFor("", cause, "reworded")).doesNotContain(advice);
+    }
+
+    /** Adds the field to both the fleet and its node. */
+    private static String adviceFor(String field, String cause, String detail) {
+        RouterView view = parse("""
+                {"backend": "standalone", "version": 1, "storeAway": "%3$s", "routers": [], "move": null%1$s,
+                 "nodes": [{"id": "a", "state": "down", "share": 1%1$s}],
+                 "health": {"method": "exact", "problems": [
+                   {"cause": "%2$s", "node": "a", "detail": "%3$s", "unreadableShare": 0, "unwritableShare": 0}]}}
+                """.formatted(field, cause, detail));
+        return HealthHeadlines.of(new SuggestedCommands(List.of(view), true), Map.of())
+                .toString();
+    }
+
+    private static RouterView parse(String status) {
+        return RouterViewParser.parse(
+                "router",
+                ForeignDocument.parse(status, "router", DocumentFormat.JSON).mapping("status"));
+    }
+
     private static boolean isRefused(String nodeFields, String detail) {
         String status = """
                 {"backend": "standalone", "version": 1, "storeAway": null, "routers": [], "move": null,
@@ -28,9 +63,7 @@ class RouterViewParserTest {
                  "health": {"method": "exact", "problems": [
                    {"cause": "node-down", "node": "a", "detail": "%s", "unreadableShare": 1, "unwritableShare": 1}]}}
                 """.formatted(nodeFields, detail);
-        RouterView view = RouterViewParser.parse(
-                "router",
-                ForeignDocument.parse(status, "router", DocumentFormat.JSON).mapping("status"));
+        RouterView view = parse(status);
         return view.isRefused(view.health().problems().get(0));
     }
 }

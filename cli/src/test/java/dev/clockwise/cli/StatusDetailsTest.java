@@ -1,0 +1,125 @@
+package dev.clockwise.cli;
+
+import static dev.clockwise.testkit.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.Node;
+import dev.clockwise.Sharding;
+import dev.clockwise.Topology;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** What {@code clockwise status} and the fleet view report about the placement and a running move. */
+@ExtendWith(StateFolder.class)
+@Tag("long")
+class StatusDetailsTest {
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private final FleetOperator operator = new FleetOperator(fleet);
+
+    private static String status(ServedRouter router) {
+        return CommandRun.of("status", "--admin", router.admin().url()).text();
+    }
+
+    @Test
+    void shardingIsShownAndUnshardedLoadIsNotSkew() throws Exception {
+        fleet.writeTopology(Revision.of(TestFleet.ring(fleet.startNodes(3))
+                .withDatabases(4)
+                .withSharding(Sharding.of(List.of("cart:", "user:"), "a"))));
+        ServedRouter router = operator.startRouter();
+        assertThat(status(router))
+                .contains("placement: custom-ring, hash tag {}, 4 databases", "shard prefixes: \"cart:\", \"user:\"")
+                .containsPattern("\na +up .* % \\+ unsharded ");
+        TestClient client = router.openClient();
+        eventually(() -> {
+            for (int i = 0; i < 500; i++) {
+                client.call("GET user:" + i);
+                client.call("GET job:" + i);
+            }
+            JsonNode nodes = router.json("/page/fleet").get("nodes");
+            assertThat(nodes.at("/0/times").isNull()).isTrue();
+            assertThat(nodes.at("/1/times").asDouble(0)).isBetween(0.8, 1.2);
+            assertThat(nodes.findValuesAsString("trouble")).containsOnly("0");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "1, 2"})
+    void joiningNodeIsListedAndTheTotalIsThatOfThePreflight(int databases, int replicas) throws Exception {
+        fleet.writeTopology(Revision.of(TestFleet.ring(fleet.startNodes(2)).withDatabases(databases)));
+        if (replicas > 1) {
+            operator.run(0, "move --yes --replicas " + replicas);
+        }
+        ServedRouter router = operator.startRouter();
+        TestClient client = router.openClient();
+        for (int database = 0; database < databases; database++) {
+            client.call("SELECT " + database);
+            client.call(IntStream.range(0, 6000)
+                    .mapToObj(i -> " k" + i + " v")
+                    .collect(Collectors.joining("", "MSET", "")));
+        }
+        String server =
+                "127.0.0.1:" + fleet.startServer("--requirepass", "s3cret").port();
+        CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(
+                () -> operator.run(
+                        1,
+                        "move --yes --json --patience 10 --throttle 50keys/s --add c --address c=redis://:s3cret@"
+                                + server),
+                task -> new Thread(task).start());
+        Set<Long> totals = ConcurrentHashMap.newKeySet();
+        Set<Long> counts = ConcurrentHashMap.newKeySet();
+        eventually(() -> {
+            JsonNode progress = router.json("/page/fleet").get("move");
+            assertThat(progress.path("done").asLong(0)).isPositive();
+            totals.add(progress.get("total").asLong());
+            counts.add(progress.get("done").asLong());
+            assertThat(counts).hasSizeGreaterThan(2);
+        });
+        String status = status(router);
+        String json = router.get("/page/fleet").body() + router.get("/status").body();
+        operator.run(0, "move --cancel --patience 10");
+
+        long planned = move.join().json().at("/preflight/keys").asLong();
+        assertThat(totals).containsExactly(planned);
+        assertThat(status)
+                .containsPattern("\nc +joining .* redis://" + server)
+                .contains(" of about " + Formatting.count(planned) + " keys", "c is joining.");
+        assertThat(status + json).doesNotContain("s3cret");
+    }
+
+    @Test
+    void serverWithTooFewDatabasesGetsItsOwnRemedy() throws Exception {
+        fleet.writeTopology(Revision.of(
+                TestFleet.ring(fleet.startNodes(1, "--databases", "2")).withDatabases(4)));
+        ServedRouter router = operator.startRouter();
+        eventually(() -> assertThat(status(router)).contains("A new databases setting needs a restart"));
+    }
+
+    @Test
+    void replacementIsListedBesideTheServerThatItReplaces() throws Exception {
+        Topology before = TestFleet.ring(fleet.startNodes(2));
+        Node replacement = TestFleet.node("b", fleet.startServer().port());
+        fleet.writeTopology(Revision.of(before).thenCopying(before.with(replacement)));
+        assertThat(status(operator.startRouter()))
+                .containsPattern("\nb +up .*:" + fleet.server("b").port())
+                .containsPattern("\nb +joining .*" + replacement.address());
+    }
+}
