@@ -197,7 +197,7 @@ public final class AdminServer implements AutoCloseable {
                 path, limiter.limit(query -> endpoint.handle(query).withGzip())));
         AdminEndpoint fleet = new FleetEndpoint(context, collectors);
         endpoints.put("/page/fleet", limiter.limit(query -> fleet.handle(query).withGzip()));
-        AdminEndpoint whatIf = new WhatIfEndpoint(context, mayStartRedis);
+        AdminEndpoint whatIf = new WhatIfEndpoint(context, collectors, mayStartRedis);
         endpoints.put(
                 "/page/whatif",
                 new RequestLimiter(1, Math.min(MAX_PENDING_PLANS, maxConnections / 8 + 1))

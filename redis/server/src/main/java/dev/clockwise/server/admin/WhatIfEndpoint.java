@@ -11,11 +11,15 @@ import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.BadQueryException;
 import dev.clockwise.server.admin.http.QueryParameters;
+import dev.clockwise.server.admin.status.ChangeAdvisor;
+import dev.clockwise.server.admin.status.FleetCollector;
 import dev.clockwise.server.admin.status.FleetKind;
+import dev.clockwise.server.admin.status.FleetSnapshot;
 import dev.clockwise.server.admin.status.KeyFlows;
 import dev.clockwise.server.admin.status.ServedCluster;
 import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -28,6 +32,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
     private static final int MAX_NODES = 2000;
 
     private final AdminContext context;
+    private final Map<String, FleetCollector> collectors;
     private final boolean embedded;
 
     /**
@@ -36,8 +41,9 @@ final class WhatIfEndpoint implements AdminEndpoint {
      * @param embedded whether Clockwise starts the Redis servers itself, in which case the suggested command needs no
      *     address for a new node
      */
-    WhatIfEndpoint(AdminContext context, boolean embedded) {
+    WhatIfEndpoint(AdminContext context, Map<String, FleetCollector> collectors, boolean embedded) {
         this.context = context;
+        this.collectors = collectors;
         this.embedded = embedded;
     }
 
@@ -63,9 +69,14 @@ final class WhatIfEndpoint implements AdminEndpoint {
     }
 
     private AdminResponse plan(ServedCluster cluster, String change, String id, String weight) {
-        RoutingTable table = cluster.fleet().table();
+        FleetSnapshot fleet =
+                Objects.requireNonNull(collectors.get(cluster.name())).snapshot();
+        ChangeAdvisor advisor = new ChangeAdvisor(fleet);
+        RoutingTable table = fleet.table();
         Topology before = table.topology();
-        Topology target = applyChange(table, change, id, weight);
+        Topology changed = applyChange(table, change, id, weight);
+        boolean abandons = change.equals("remove") && advisor.removalAbandonsKeys(id);
+        Topology target = abandons ? advisor.withUnshardedNode(changed) : changed;
         if (target.nodes().stream().noneMatch(Node::isActive)) {
             throw new IllegalArgumentException("no node would own any keys: add another node first");
         }
@@ -87,17 +98,18 @@ final class WhatIfEndpoint implements AdminEndpoint {
         String address = change.equals("add") && !embedded ? FleetKind.of(table).addressOption(before, id) : "";
         boolean zoned = before.replicas() > 1 && before.nodes().stream().anyMatch(node -> node.zone() != null);
         String zone = change.equals("add") && zoned ? " --zone " + Formatting.shellQuote(id + "=ZONE") : "";
+        ChangeAdvisor.Proposal proposal = abandons
+                ? advisor.abandon(id, after)
+                : advisor.move(ChangeAdvisor.option(change, option) + address + zone, after.topology());
         return AdminResponse.json(
                 200,
                 json -> flows.write(json.nullField("problem")
                         .number("version", table.version())
                         .text("node", id)
                         .number("share", share)
-                        .text(
-                                "command",
-                                cluster.target().commandLine("move") + " --" + change
-                                        + (id.startsWith("-") ? "=" : " ") + Formatting.shellQuote(option) + address
-                                        + zone)));
+                        .bool("abandons", abandons)
+                        .text("note", proposal.note())
+                        .text("command", proposal.command())));
     }
 
     private static Topology applyChange(RoutingTable table, String change, String id, String weight) {

@@ -1,0 +1,174 @@
+package dev.clockwise.server.admin.status;
+
+import dev.clockwise.Method;
+import dev.clockwise.Movement;
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
+import dev.clockwise.Topology;
+import dev.clockwise.router.health.HealthCause;
+import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.topology.document.Member;
+import dev.clockwise.topology.document.Replication;
+import dev.clockwise.topology.text.Formatting;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses the command for a node change that an operator has asked about, given the nodes that are down. Unlike
+ * {@link SuggestedCommands}, it may return a command that abandons keys or is refused at present, and then says so.
+ */
+public final class ChangeAdvisor {
+
+    private static final int MAX_LISTED_NODES = 3;
+
+    /** A command line, and a note on what it loses or why it would be refused. The note may be empty. */
+    public record Proposal(String command, String note) {}
+
+    private final FleetSnapshot fleet;
+    private final RouterView view;
+    private final Topology before;
+    private final List<NodeView> down;
+
+    public ChangeAdvisor(FleetSnapshot fleet) {
+        this.fleet = fleet;
+        view = RouterView.of(fleet);
+        before = fleet.table().topology();
+        down = view.nodes().stream()
+                .filter(node -> node.state() == RouterView.State.DOWN)
+                .toList();
+    }
+
+    /** Returns whether a node is down and has no replicas to move its keys from. */
+    public boolean removalAbandonsKeys(String id) {
+        return view.backend().equals("standalone")
+                && isDown(id)
+                && view.health().problems(HealthCause.NODE_DOWN).stream()
+                        .anyMatch(problem -> problem.node().id().equals(id));
+    }
+
+    /** Assigns the unsharded keys to the first node that is up, if the target topology lacks their node. */
+    public Topology withUnshardedNode(Topology target) {
+        return target.sharding()
+                .filter(sharding -> target.node(sharding.unshardedNode()).isEmpty())
+                .flatMap(sharding -> target.nodes().stream()
+                        .filter(node -> node.isActive() && !isDown(node.id()))
+                        .findFirst()
+                        .map(node -> target.withSharding(Sharding.of(sharding.prefixes(), node.id()))))
+                .orElse(target);
+    }
+
+    /** Proposes the removal of a node for which {@link #removalAbandonsKeys} holds. */
+    public Proposal abandon(String id, Placement after) {
+        Placement current = fleet.table().placement();
+        Optional<String> unshardedNode = after.topology()
+                .sharding()
+                .filter(sharding -> !before.sharding().equals(Optional.of(sharding)))
+                .map(Sharding::unshardedNode);
+        boolean needsKeys = Movement.bestMethod(current, after) == Method.COUNTED;
+        boolean affectsOthers =
+                needsKeys || !Movement.of(current, after).needless().isZero();
+        String command = view.target().commandLine("plan")
+                + option("remove", id)
+                + unshardedNode.map(node -> option("unsharded-node", node)).orElse("")
+                + (needsKeys ? " --keys FILE" : "")
+                + (affectsOthers || unshardedNode.isPresent() ? " --apply --force" : " --apply");
+        String note = "This copies nothing. It abandons the keys on " + Headline.shortId(Node.of(id))
+                + (unshardedNode.isPresent() ? ", including all unsharded keys" : "") + ", even if it comes back."
+                + (affectsOthers ? " With this placement, some keys of the other nodes go missing too." : "")
+                + " "
+                + remedyFor(
+                        down.stream().filter(node -> node.id().equals(id)).toList(),
+                        "To keep them, bring the node back first.");
+        return withStoreNote(command, note);
+    }
+
+    /** Proposes a move with the given options, each of which has a leading space. */
+    public Proposal move(String options, Topology after) {
+        return withStoreNote(
+                view.target().commandLine("move") + options,
+                fleet.table()
+                        .revision()
+                        .replication()
+                        .map(replication -> replicatedNote(replication, after))
+                        .orElseGet(this::unreplicatedNote));
+    }
+
+    /** Formats an option for a shell, with a leading space. */
+    public static String option(String name, String value) {
+        return " --" + name + (value.startsWith("-") ? "=" : " ") + Formatting.shellQuote(value);
+    }
+
+    private Proposal withStoreNote(String command, String note) {
+        return new Proposal(
+                command,
+                view.canUseStore() || view.clusterAway()
+                        ? note
+                        : ("This needs the topology store, which this router cannot use now. " + note).strip());
+    }
+
+    private String unreplicatedNote() {
+        if (down.isEmpty()) {
+            return "";
+        }
+        return describeDown() + ", and a move is refused unless all its servers answer. "
+                + (view.backend().equals("standalone")
+                        ? remedyFor(down, "First bring back or remove each node that is down.")
+                        : "First wait for a failover, or see docs/reference/redis-cluster.md#repairs.");
+    }
+
+    /** Follows the conditions under which the mover's preflight check accepts nodes that are out of sync. */
+    private String replicatedNote(Replication replication, Topology after) {
+        if (replication.mayLackCopies(before) || view.has(HealthCause.NO_IN_SYNC_COPY)) {
+            return "Some keys have no in-sync copy, so this move is refused. First see docs/guides/failures.md#all-copies-of-some-keys-are-lost.";
+        }
+        if (down.stream().anyMatch(NodeView::isInSync)) {
+            return describeDown() + ", and this move is refused until the failover.";
+        }
+        List<Member> members = after.nodes().stream()
+                .filter(Node::isActive)
+                .map(node -> Member.inSync(node.id(), "any", 0))
+                .toList();
+        List<Member> skipped = members.stream()
+                .filter(member -> replication
+                        .member(member.id())
+                        .filter(current -> !current.isInSync())
+                        .isPresent())
+                .toList();
+        String skippedIds = listIds(skipped.stream().map(Member::id).toList());
+        if (!skipped.isEmpty()
+                && Replication.of(after, after.replicas(), members).mayHoldAllCopies(after, skipped)) {
+            return "This move is refused, because some keys could have no in-sync copy. First bring back or replace "
+                    + skippedIds + ".";
+        }
+        if (members.size() < after.replicas()) {
+            return "This move is refused without --force, because each key would have only "
+                    + Formatting.copies(members.size()) + ".";
+        }
+        if (!skipped.isEmpty()) {
+            return "The move skips " + skippedIds + ", which will need a full resync.";
+        }
+        return down.isEmpty() ? "" : describeDown() + ". The missing copies are rebuilt from replicas.";
+    }
+
+    /** Prefers the advice for Sentinel nodes, whose primary must not be started before the failover. */
+    private String remedyFor(List<NodeView> nodes, String remedy) {
+        return view.kind()
+                .failoverAdvice(nodes, remedy, new SuggestedCommands(List.of(view), true))
+                .map(FleetKind.Advice::text)
+                .orElse(remedy);
+    }
+
+    private boolean isDown(String id) {
+        return down.stream().anyMatch(node -> node.id().equals(id));
+    }
+
+    private String describeDown() {
+        return listIds(down.stream().map(NodeView::id).toList()) + (down.size() == 1 ? " is down" : " are down");
+    }
+
+    private static String listIds(List<String> ids) {
+        return Formatting.list(
+                ids.stream().map(id -> Headline.shortId(Node.of(id))).toList(), MAX_LISTED_NODES);
+    }
+}
