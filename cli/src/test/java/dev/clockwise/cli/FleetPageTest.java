@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.local.LocalCluster;
@@ -39,7 +40,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The fleet view in each state, on real servers. With {@code -Dclockwise.screenshots=FOLDER} each state is also checked and saved at
- * 1,440 and 390 pixels, light and dark.
+ * 1,300 and 390 pixels, light and dark.
  */
 @ExtendWith(StateFolder.class)
 @Tag("long")
@@ -125,14 +126,25 @@ class FleetPageTest extends InBrowser {
                         .asBoolean())
                 .as("one screen")
                 .isTrue();
-        for (String widthAndTheme : SCREENSHOTS.isEmpty()
-                ? List.<String>of()
-                : List.of("390-dark", "390-light", "1440-dark", "1440-light")) {
-            browser.resize(Integer.parseInt(widthAndTheme.split("-", 2)[0]), 900);
-            browser.emulatePreferences(widthAndTheme.split("-", 2)[1], false);
-            assertLayout();
-            saveScreenshot(state + "-" + widthAndTheme);
+        if (!SCREENSHOTS.isEmpty()) {
+            checkWidthsAndThemes(state);
         }
+    }
+
+    private void checkWidthsAndThemes(String state) throws IOException {
+        for (int width : List.of(390, 1300)) {
+            for (String theme : List.of("dark", "light")) {
+                browser.resize(width, 900);
+                browser.emulatePreferences(theme, false);
+                saveScreenshot(state + "-" + width + "-" + theme);
+                assertLayout();
+                assertThat(browser.eval("[...document.querySelectorAll('h1, .nodes .scroll, .address')]"
+                                + ".filter(e => e.scrollWidth > e.clientWidth).map(e => e.className || e.textContent)"))
+                        .as("elements that are cut off at %d px", width)
+                        .isEmpty();
+            }
+        }
+        browser.resize(1440, 900);
     }
 
     private static void saveScreenshot(String name) throws IOException {
@@ -251,6 +263,52 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
+    void deadUnshardedNodeIsShownWithItsAddressAndTheCommandThatRemovesIt() throws Exception {
+        String id = "<i>sessions</i>-eu-west-1";
+        fleet.writeTopology(Revision.of(TestFleet.ring(List.of(
+                        fleet.startNode(id),
+                        fleet.startNode("shop-2", "--maxmemory", "64mb"),
+                        fleet.startNode("shop-3")))
+                .withDatabases(2)
+                .withSharding(Sharding.of(List.of("<img>:", "user:"), id))));
+        String address = "127.0.0.1:" + fleet.server(id).port();
+        int port = serve("topology: topology.yaml, hotKeys: { detect: false }");
+        fill(port, 1000);
+        startTraffic(port, "queue");
+        open("fleet");
+        await(".load b", "×");
+        checkWidthsAndThemes("sharded");
+        await("tbody", "of 64 MiB");
+        assertThat(texts(".sharding code")).containsExactly("<img>:", "user:");
+        assertThat(text(".databases")).startsWith("2 databases.");
+        assertThat(texts("tbody tr"))
+                .filteredOn(row -> row.contains(id))
+                .singleElement()
+                .asString()
+                .contains("+ unsharded")
+                .doesNotContain("×");
+
+        fleet.kill(id);
+        await(".state h1", "and all unsharded keys fail.");
+        await("tr.down", address);
+        assertThat(text(".why")).contains(address);
+        tabTo("select[name=change]");
+        browser.press("ArrowRight");
+        tabTo(".change button");
+        browser.press("Enter");
+        await(".change .note", "abandons");
+        assertThat(text(".change code"))
+                .isEqualTo("clockwise plan -t " + fleet.topologyFile() + " --remove '" + id
+                        + "' --unsharded-node shop-2 --apply --force");
+        assertThat(text(".fleet")).doesNotContain("would move");
+        assertThat(texts("body img, bdi i, .note i")).isEmpty();
+        checkWidthsAndThemes("dead");
+
+        fleet.restart(id);
+        browser.await("!document.querySelector('.change').textContent.includes('--apply')");
+    }
+
+    @Test
     void aMoveIsShownWithItsProgressAndCausesNoAlarm() throws Exception {
         ServedPage page = servePage();
         LocalRedis joiner = fleet.add(LocalRedis.start());
@@ -271,11 +329,15 @@ class FleetPageTest extends InBrowser {
                 () -> CommandRun.expecting(1, move + change + " --throttle 20keys/s"),
                 task -> new Thread(task).start());
 
+        browser.await("document.querySelector('progress')?.position > 0");
         await(".amount", " of about ");
         assertThat(text(".state h1")).matches("(19|20)\\.\\d % of keys are moving\\.");
         assertThat(text("[aria-current=step]")).isEqualTo("Copy");
         assertThat(texts(".flows li")).hasSize(4).allMatch(flow -> flow.contains("→ 5"));
+        assertThat(text("tr.joining")).contains("node-5", "joining", "127.0.0.1:" + joiner.port());
+        assertThat(text(".why")).contains("node-5 is joining.");
         checkLayoutAndCapture("move");
+        checkWidthsAndThemes("move");
         // The accessibility scan blocks the page, which may then report the router as unresponsive.
         await(".state h1", "of keys are moving.");
         browser.eval("alarms.forEach(alarm => alarm.includes('This router does not answer.') && alarms.delete(alarm))");
@@ -312,6 +374,7 @@ class FleetPageTest extends InBrowser {
 
         proxy.setFault(NetworkFault.REFUSING);
         await(".state h1", "shop-1 is down. Replicas are serving.");
+        assertThat(text(".why")).contains("127.0.0.1:" + proxy.port());
         checkLayoutAndCapture("failover");
         proxy.setTarget(fleet.add(LocalRedis.start()).port());
         proxy.setFault(NetworkFault.slow(Duration.ofMillis(100), 1 << 20));
@@ -475,6 +538,7 @@ class FleetPageTest extends InBrowser {
         // The fourth primary gets a quarter of the 16,384 slots.
         await(".amount", " of 4,096 slots");
         assertThat(text(".state h1")).isEqualTo("25.0 % of keys are moving.");
+        await("tbody", joiner);
         checkLayoutAndCapture("slots");
         move.join();
         await(".state h1", "All is well.");

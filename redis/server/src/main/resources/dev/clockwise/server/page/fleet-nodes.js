@@ -1,14 +1,15 @@
 // The node table of the fleet view, with the least healthy nodes first.
 import { html, nothing, svg } from './lit-html.js';
-import { badge, count, max, percent, plural } from './parts.js';
+import { badge, count, escapeInvisible, max, percent, plural } from './parts.js';
 
-const POINTS_PER_MINUTE = 6, WIDTH = 90, HEIGHT = 20, MAX_LOAD_RATIO = 2.5;
-const UNITS = ['B', 'KB', 'MB', 'GB', 'TB'], NONE = '–';
+const POINTS_PER_MINUTE = 6, WIDTH = 90, HEIGHT = 20, MAX_LOAD_RATIO = 2.5, MAX_PREFIXES = 20;
+const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'], NONE = '–';
 const SYNC = { 'out-of-sync': 'out of sync', joining: 'resyncing', promoting: 'resyncing' };
 
+/** Formats a size like the CLI. */
 function bytes(number) {
-  const power = Math.min(UNITS.length - 1, Math.floor(Math.log10(Math.max(1, number)) / 3)), size = number / 1000 ** power;
-  return `${size.toFixed(size < 10 && power ? 1 : 0)} ${UNITS[power]}`;
+  const power = Math.min(UNITS.length - 1, Math.floor(Math.log2(Math.max(1, number)) / 10)), size = number / 1024 ** power;
+  return `${size.toFixed(size >= 99.95 || Number.isInteger(size) ? 0 : 1)} ${UNITS[power]}`;
 }
 
 /** Draws a sparkline of up to 15 minutes. All nodes share one scale. */
@@ -19,48 +20,75 @@ function sparkline({ history, commandsPerSecond }, { top, span }) {
     ${svg`<path class="ground" d="M0 ${HEIGHT}H${WIDTH}" /><path d="M${points.join('L')}h.01" />`}</svg>`;
 }
 
-function row(node, style, scale) {
+/** Renders a node's name, address and state. The default scheme is left out, as is an address that repeats the name. */
+function rowHeader({ id, address, cause = '' }, style, state, down) {
+  const server = address?.replace(/^redis:\/\//, '') ?? id;
+  return html`
+    <th scope="row"><div>
+      ${badge(style, down ? 'hollow' : '')}
+      <span class="who"><bdi title=${style.name}>${style.name}</bdi>
+        ${server === id ? nothing : html`<small class="address">${escapeInvisible(server).split(/(?<=[,.:])/).map(part => html`${part}<wbr>`)}</small>`}
+        ${state ? html`<small title=${cause}><em>${state}</em> ${state === 'drained' ? '' : cause}</small>` : nothing}</span>
+    </div></th>`;
+}
+
+const joiningRow = (node, style) => html`
+  <tr class="joining">${rowHeader(node, style)}<td colspan="7"><em>joining</em> It owns no keys until the cutover.</td></tr>`;
+
+function row(node, style, scale, unsharded) {
   const down = ['down', 'flushed', 'returning'].includes(node.state);
   const state = node.state === 'up' ? SYNC[node.sync] : node.state.replace('flushed', 'restarted or flushed');
   const width = times => `width:${(100 * Math.min(1, times / MAX_LOAD_RATIO)).toFixed(1)}%`;
   return html`
     <tr class=${down ? 'down' : ''}>
-      <th scope="row"><div>
-        ${badge(style, down ? 'hollow' : '')}
-        <span class="who"><bdi title=${style.name}>${style.name}</bdi>
-          ${state ? html`<small title=${node.cause}><em>${state}</em> ${node.state === 'drained' ? '' : node.cause}</small>` : nothing}</span>
-      </div></th>
-      <td class="right">${percent(node.share)} %${node.storedShare > node.share ? html`<small class="stored">stores ${percent(node.storedShare)} %</small>` : nothing}</td>
-      <td><div class="load">
+      ${rowHeader(node, style, state, down)}
+      <td class="right" data-label="Share">${percent(node.share)} %${unsharded ? html`<small class="stored"><em>+ unsharded</em></small>` : nothing}${node.storedShare > node.share ? html`<small class="stored">stores ${percent(node.storedShare)} %</small>` : nothing}</td>
+      <td data-label="Load / share *">${unsharded ? html`<div class="load"><small>not comparable</small></div>` : html`<div class="load">
         <span class="bar ${style.colour}"><i .style=${width(down ? 0 : node.times ?? 0)}></i><i class="line" .style=${width(1)}></i></span>
         <b>${down || node.times === null ? NONE : `${node.times.toFixed(node.times < 9.95 ? 1 : 0)}×`}</b>
-      </div></td>
-      <td><div class="rate ${style.colour}">${sparkline(node, scale)}<span>${count(node.commandsPerSecond)}</span></div></td>
-      <td class="right ${node.errorsPerSecond ? 'errors' : ''}">${count(node.errorsPerSecond < 10 ? node.errorsPerSecond : Math.round(node.errorsPerSecond))}</td>
-      <td class="right">${node.p99Millis === null ? NONE : `≤ ${node.p99Millis < 10 ? node.p99Millis.toPrecision(2) : count(Math.round(node.p99Millis))} ms`}</td>
-      <td class="right">${node.countedUnder ? html`<small title=${node.countedUnder}>see <bdi>${node.countedUnder}</bdi></small>` : node.keys === null ? NONE : count(node.keys)}</td>
-      <td class="right">${node.bytes === null ? NONE : bytes(node.bytes)}${node.limit ? html`<small>of ${bytes(node.limit)}</small>` : nothing}</td>
+      </div>`}</td>
+      <td data-label="Commands/s *"><div class="rate ${style.colour}">${sparkline(node, scale)}<span>${count(node.commandsPerSecond)}</span></div></td>
+      <td class="right ${node.errorsPerSecond ? 'errors' : ''}" data-label="Errors/s *">${count(node.errorsPerSecond < 10 ? node.errorsPerSecond : Math.round(node.errorsPerSecond))}</td>
+      <td class="right" data-label="p99 *">${node.p99Millis === null ? NONE : `≤ ${node.p99Millis < 10 ? node.p99Millis.toPrecision(2) : count(Math.round(node.p99Millis))} ms`}</td>
+      <td class="right" data-label="Keys">${node.countedUnder ? html`<small title=${node.countedUnder}>see <bdi>${node.countedUnder}</bdi></small>` : node.keys === null ? NONE : count(node.keys)}</td>
+      <td class="right" data-label="Memory">${node.bytes === null ? NONE : bytes(node.bytes)}${node.limit ? html`<small>of ${bytes(node.limit)}</small>` : nothing}</td>
     </tr>`;
 }
 
-export function nodesOf({ nodes, nodeCount, method, sharding, commandsPerSecond, port }, ids, style) {
+const shardingNote = ({ shardPrefixes: prefixes, unshardedNode }) => html`
+  <p class="sharding">Shard prefixes:
+    ${prefixes.length ? prefixes.slice(0, MAX_PREFIXES).map(prefix => html`<code dir="auto">${escapeInvisible(prefix)}</code> `) : 'none.'}
+    ${prefixes.length > MAX_PREFIXES ? `and ${count(prefixes.length - MAX_PREFIXES)} more.` : nothing}
+    <span>All other keys are on <bdi>${escapeInvisible(unshardedNode)}</bdi>, in addition to its share.</span></p>`;
+
+export function nodesOf({ nodes, nodeCount, move, databases, method, sharding, commandsPerSecond, port }, ids, style) {
   const place = new Map(ids.map((id, i) => [id, i]));
-  const listed = nodes.toSorted((a, b) => b.trouble - a.trouble || place.get(a.id) - place.get(b.id));
+  const joining = move?.joining ?? [];
+  const listed = nodes.filter(node => node.state !== 'drained' || !joining.some(({ id }) => id === node.id))
+    .sort((a, b) => b.trouble - a.trouble || place.get(a.id) - place.get(b.id));
   const top = Math.max(1, max(nodes.flatMap(node => [...node.history, node.commandsPerSecond])));
   const minutes = [1, 5].find(limit => nodes.every(node => node.history.length <= limit * POINTS_PER_MINUTE)) ?? 15;
+  const rows = list => list.map(node => row(node, style(node.id), { top, span: minutes * POINTS_PER_MINUTE }, node.id === sharding?.unshardedNode));
   return html`
     <section class="nodes" aria-label="Nodes">
       <div class="scroll" tabindex="0" role="group" aria-label="The nodes, the worst first">
         <table>
           <thead><tr>
-            <th>${plural(nodeCount, 'node')}</th><th class="right">Share</th><th>Load / share *</th><th>Commands/s, ${minutes} min *</th>
+            <th>${plural(nodeCount, 'node')}${joining.length ? `, ${joining.length} joining` : ''}</th>
+            <th class="right">Share</th><th>Load / share *</th><th>Commands/s, ${minutes} min *</th>
             <th class="right">Errors/s *</th><th class="right">p99 *</th><th class="right">Keys</th><th class="right">Memory</th>
           </tr></thead>
-          <tbody>${listed.map(node => row(node, style(node.id), { top, span: minutes * POINTS_PER_MINUTE }))}</tbody>
+          <tbody>
+            ${rows(listed.filter(node => node.trouble))}
+            ${joining.map(node => joiningRow(node, style(node.id)))}
+            ${rows(listed.filter(node => !node.trouble))}
+          </tbody>
         </table>
       </div>
+      ${sharding ? shardingNote(sharding) : nothing}
+      ${databases > 1 ? html`<p class="databases">${databases} databases. The key counts cover all of them.</p>` : nothing}
       <p class="hint">* This router’s commands alone, in the last 10 s. Shares are ${method}.
-        ${sharding ? html`They cover only the sharded keys. All other keys are on <bdi>${sharding.unshardedNode}</bdi>.` : nothing}
+        ${sharding ? 'They cover only the sharded keys. The ring assumes a fair load for the unsharded node.' : nothing}
         ${nodeCount > nodes.length ? `${plural(nodeCount - nodes.length, 'more node')} are not listed.` : nothing}
         ${commandsPerSecond ? nothing : html`No load yet. Try <code>redis-benchmark -p ${port} -t get -r 1000</code>`}</p>
     </section>`;

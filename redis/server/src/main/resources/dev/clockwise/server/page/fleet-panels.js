@@ -20,7 +20,10 @@ async function copy({ currentTarget: button }) {
   await navigator.clipboard?.writeText(code.textContent).catch(() => {});
 }
 
-export const command = text => html`<span class="command"><code>${text}</code><button type="button" @click=${copy}>Copy</button></span>`;
+/** Keeps each option on one line. A browser would otherwise break it after a hyphen. */
+const unbrokenOptions = text => text.split(/(?<= )(--?[a-z-]{1,30})/).map((part, i) => i % 2 ? html`<span>${part}</span>` : part);
+
+export const command = text => html`<span class="command"><code>${unbrokenOptions(text)}</code><button type="button" @click=${copy}>Copy</button></span>`;
 
 const named = node => html`${badge(node)} <bdi title=${node.name}>${node.name}</bdi>`;
 const panel = (name, title, body) => html`
@@ -34,7 +37,7 @@ const flowList = (flows = [], style) => html`
   </ul>`;
 
 function progress({ done, total }, unit, about) {
-  const known = total >= done && total > 0;
+  const known = total > 0 && (about || total >= done);
   return html`
     <progress aria-label="Progress" max=${known ? total : 1} value=${known ? done : 0}></progress>
     <p class="amount">${known ? `${count(done)} of ${about ? 'about ' : ''}${plural(total, unit)}` : done ? `${plural(done, unit)} so far` : html`&nbsp;`}</p>`;
@@ -45,18 +48,19 @@ function movePanel({ move, engine }, style) {
   return panel('change', 'The move', html`
     ${slots ? nothing : html`<ol class="stages">${STEPS.map((name, i) => html`
       <li aria-current=${i === now ? 'step' : nothing} class=${i <= now ? 'reached' : ''}>${move.step === 'cancel' && i === now ? 'Cancel' : name}</li>`)}</ol>`}
-    ${progress(move, slots ? 'slot' : 'key', move.step === 'copy' && !slots)}
+    ${progress(move, slots ? 'slot' : 'key', now !== STEP_OF.remove && !slots)}
     ${flowList(move.flows, style)}`);
 }
 
 const resyncPanel = ({ refills }, style) => panel('change', 'The resync', refills.map(refill => html`
   <p class="line">Replicas → ${named(style(refill.node))}</p>${progress(refill, 'key', true)}`));
 
-function planned({ problem, moved, method, flows, node, share, command: text }, style, { engine, sharding }) {
+function planned({ problem, moved, method, flows, node, share, abandons, note, command: text }, style, { engine, sharding }) {
   if (problem) return html`<p class="problem" role="alert">${problem}</p>`;
   return html`
-    <p role="status">${method === 'counted' ? 'Only clockwise plan --keys can count this.' : `${percent(moved)} % of ${sharding ? 'sharded ' : ''}keys would move.`}
-      <bdi>${style(node).name}</bdi> would own ${percent(share)} %.${engine === 'replicated' ? ' Replicas move too.' : ''}</p>
+    <p role="status">${method === 'counted' ? 'Only clockwise plan --keys can count this.' : `${percent(moved)} % of ${sharding ? 'sharded ' : ''}keys would ${abandons ? 'be lost' : 'move'}.`}
+      ${abandons ? nothing : html`<bdi>${style(node).name}</bdi> would own ${percent(share)} %.`}${engine === 'replicated' ? ' Replicas move too.' : ''}</p>
+    ${note ? html`<p class="note" role="alert">${note}</p>` : nothing}
     ${command(text)}${flowList(flows, style)}`;
 }
 

@@ -19,9 +19,10 @@ function arcsOf(fleet, ids, style) {
   return turn > .999 ? arcs : [...arcs, { node: OTHERS, from: turn, to: 1 }];
 }
 
-function load(arcs) {
-  const serving = arcs.filter(arc => arc.times && !arc.hollow);
-  if (!serving.length) return nothing;
+/** Draws the load of the sharded keys. That of the unsharded node is not measured separately, and is taken as fair. */
+function load(arcs, unshardedNode) {
+  if (!arcs.some(arc => arc.times && !arc.hollow)) return nothing;
+  const serving = arcs.map(arc => arc.id && arc.id === unshardedNode ? { ...arc, times: 1 } : arc).filter(arc => arc.times && !arc.hollow);
   const unit = Math.min(HEIGHT, MAX_LOAD_HEIGHT / max(serving.map(arc => arc.times))), line = OUTSIDE + unit;
   const top = arc => OUTSIDE + unit * arc.times;
   return [
@@ -45,7 +46,7 @@ function coreOf(fleet, arcs, movement) {
   const share = part => html`${percent(part)}<small> %</small>`;
   const down = sum(arcs.filter(arc => arc.hollow).map(arc => arc.share));
   const ofKeys = fleet.sharding ? 'of sharded keys' : 'of keys';
-  if (movement?.moved) return core(fleet.move ? 'moving' : 'would move', share(movement.moved), `${ofKeys}, ${movement.method}`);
+  if (movement?.moved) return core(fleet.move ? 'moving' : movement.abandons ? 'would lose' : 'would move', share(movement.moved), `${ofKeys}, ${movement.method}`);
   if (down) return core('owner down for', share(down), ofKeys);
   const rate = fleet.commandsPerSecond;
   return core('this router', rate < 10000 ? count(rate) : html`${count(Math.round(rate / 1000))}<small> k</small>`, 'commands a second');
@@ -64,7 +65,7 @@ export function wheelOf(fleet, ids, style, movement) {
           ${sectors(arcs.filter(arc => !arc.hollow && !faint(arc)))}
           ${sectors(arcs.filter(arc => !arc.hollow && faint(arc)), BAND, 1)}
           <g class="gone">${sectors(arcs.filter(arc => arc.hollow))}</g>
-          ${pieces.length ? [sectors(pieces.map(piece => ({ ...piece, node: piece.source }))), sectors(pieces, LIFTED)] : load(arcs)}
+          ${pieces.length ? [sectors(pieces.map(piece => ({ ...piece, node: piece.source }))), sectors(pieces, LIFTED)] : load(arcs, fleet.sharding?.unshardedNode)}
           ${pins(marked.map(arc => ({ ...arc, size })), { stems: false })}
           ${pins(targets.map(piece => ({ ...piece, size: 1 })), { stems: false, orbit: LIFTED[1] + 22 })}
         </svg>
@@ -72,7 +73,7 @@ export function wheelOf(fleet, ids, style, movement) {
       </div>
       <figcaption>
         <b class="placement">This fleet’s placement: ${fleet.placement}${fleet.hashTag ? `, hash tag ${fleet.hashTag}` : ''}</b>
-        ${pieces.length ? 'Outside: what moves, in the colour of its new owner.' : 'Width: share. Height: load. Dotted: fair.'}
+        ${pieces.length ? `Outside: what ${movement.abandons ? 'is lost' : 'moves'}, in the colour of its new owner.` : 'Width: share. Height: load. Dotted: fair.'}
       </figcaption>
     </figure>`;
 }

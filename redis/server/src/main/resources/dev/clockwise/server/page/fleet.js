@@ -47,12 +47,16 @@ function choose(cluster) {
   refresh();
 }
 
+/** Summarizes what a plan and its command depend on. */
+const planInputs = ({ version, nodes, headlines }) =>
+  JSON.stringify([version, nodes.map(node => [node.id, node.state]).sort(), headlines.map(({ kind }) => kind)]);
+
 const refresh = oneAtATime(async () => {
   view.waitingSince = performance.now();
   const { cluster } = view, fleet = await requestForCluster('fleet', {});
   view.waitingSince = undefined;
   if (view.cluster !== cluster) return;
-  const changed = view.fleet?.version !== fleet.version;
+  const changed = !view.fleet || planInputs(view.fleet) !== planInputs(fleet);
   Object.assign(view, { fleet, cluster: fleet.cluster });
   draw();
   if (view.asked && changed) actions.plan(view.asked);
@@ -93,7 +97,8 @@ function draw() {
   // Assign colors to the current nodes first, so that a plan does not change them.
   const present = naturalSort(fleet.nodes.map(node => node.id));
   const known = nodeStyles(present, colours);
-  const joining = (movement?.flows ?? []).flatMap(flow => [flow.from, flow.to]).filter(id => !known.has(id));
+  const joining = [...(fleet.move?.joining ?? []).map(node => node.id), ...(movement?.flows ?? []).flatMap(flow => [flow.from, flow.to])]
+    .filter(id => !known.has(id));
   const nodes = joining.length ? nodeStyles([...present, ...new Set(joining)], new Map(colours)) : known;
   const style = id => nodes.get(id) ?? nodeStyles([id]).get(id);
   render(html`
