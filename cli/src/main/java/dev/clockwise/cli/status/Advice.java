@@ -83,6 +83,14 @@ record Advice(String cluster, String title, String text, String command) {
                                 name, JsonFields.text(headline, "title"), JsonFields.text(headline, "text"), command));
                     });
         }
+        String unshard = commands.unshard(fleet.stream().flatMap(FleetReport::prefixesToUnshard));
+        if (!unshard.isEmpty()) {
+            advice.add(new Advice(
+                    name,
+                    "Commands have combined sharded keys.",
+                    "They fail until the keys have a common hash tag, or are moved to the unsharded node.",
+                    unshard));
+        }
         return advice;
     }
 }

@@ -4,10 +4,12 @@ import static dev.clockwise.server.admin.status.JsonFields.items;
 import static dev.clockwise.server.admin.status.JsonFields.object;
 import static dev.clockwise.server.admin.status.JsonFields.text;
 
+import dev.clockwise.server.admin.status.JsonFields;
 import dev.clockwise.server.admin.status.RouterView;
 import dev.clockwise.server.admin.status.RouterViewParser;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One entry under {@code clusters} in a router's {@code /status} response, and the facts parsed from it. */
 record FleetReport(Mapping fields, RouterView view) {
@@ -72,5 +74,13 @@ record FleetReport(Mapping fields, RouterView view) {
         return items(fields, "headlines").stream()
                 .filter(headline -> text(headline, "kind").equals(kind))
                 .toList();
+    }
+
+    /** Returns the shard prefixes that caused rejections in the last day. Routers of earlier releases report none. */
+    Stream<String> prefixesToUnshard() {
+        return fields.find("rejectionHistory") == null
+                ? Stream.empty()
+                : items(fields, "rejectionHistory").stream()
+                        .flatMap(entry -> JsonFields.texts(entry, "unshard").stream());
     }
 }

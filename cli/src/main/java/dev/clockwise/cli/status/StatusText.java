@@ -27,7 +27,6 @@ final class StatusText {
     private static final String NONE = "-";
     private static final int MAX_PROBLEMS = 20;
     private static final int MAX_PREFIXES = 20;
-    private static final int MAX_REJECTIONS = 5;
 
     private final Terminal terminal;
     private final Set<String> clusterNames = new HashSet<>();
@@ -61,15 +60,7 @@ final class StatusText {
         terminal.println();
         printNodes(cluster);
         printProblems(items(health, "problems"));
-        if (cluster.find("rejections") != null) { // routers of earlier releases do not send this field
-            List<Mapping> rejections = items(cluster, "rejections").stream()
-                    .filter(rejection -> !text(rejection, "severity").equals("routine"))
-                    .toList();
-            rejections.stream().limit(MAX_REJECTIONS).forEach(this::printRejection);
-            if (rejections.size() > MAX_REJECTIONS) {
-                terminal.println("use --json to list " + (rejections.size() - MAX_REJECTIONS) + " more");
-            }
-        }
+        RejectionText.print(terminal, cluster);
         terminal.println();
         List<String> routers = items(cluster, "routers").stream()
                 .map(StatusText::describeRouter)
@@ -159,14 +150,6 @@ final class StatusText {
                                     : "")
                     .print(terminal);
         }
-    }
-
-    private void printRejection(Mapping rejection) {
-        terminal.println();
-        terminal.println("rejected: " + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
-                + count(rejection, "count") + " in total, last " + count(rejection, "secondsAgo") + " s ago");
-        terminal.println("  example from " + text(rejection, "client") + ": " + text(rejection, "example"));
-        terminal.println("  remedy: " + text(rejection, "remedy"));
     }
 
     /** Prints the advice below the reports, if there are any. Names its fleet if the reports have several names. */

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.inspect.client.Survey;
+import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.Verdict;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,13 +88,11 @@ public record ServerIdentities(IdentityVerifier verifier, Revision revision, Sup
     public String describe(Collection<Verdict> verdicts) {
         List<Verdict> untrusted =
                 verdicts.stream().filter(verdict -> !verdict.isTrusted()).toList();
-        Map<String, List<String>> idsByProblem = untrusted.stream()
-                .collect(Collectors.groupingBy(
-                        Verdict::problem,
-                        Collectors.mapping(verdict -> verdict.node().id(), Collectors.toList())));
+        List<IdentityProblem> problems =
+                untrusted.stream().map(IdentityProblem::of).toList();
         return untrusted.stream().allMatch(this::isInTopology)
-                ? Verdict.explain(idsByProblem)
-                : Verdict.summarize(idsByProblem)
+                ? IdentityProblem.explain(problems)
+                : IdentityProblem.summarize(problems)
                         + ". Check the addresses, or use an empty server as the move's target";
     }
 

@@ -202,8 +202,8 @@ final class ChannelHandshake implements Handshake {
     }
 
     @Override
-    public void reject(DisconnectReason.Kind kind, String reason) {
-        result.complete(new Rejected(new DisconnectReason(kind, reason)));
+    public void reject(DisconnectReason reason) {
+        result.complete(new Rejected(reason));
     }
 
     @Override

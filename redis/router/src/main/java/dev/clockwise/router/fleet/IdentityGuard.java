@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.MarkWriter;
 import dev.clockwise.router.identity.Purpose;
@@ -95,7 +96,8 @@ public final class IdentityGuard {
                             revision, node, identity, isEjected(table, node) ? Purpose.FLUSH : Purpose.CONNECT);
                     // A working address is not given up for an unverified server.
                     if (mustReject(verdict, replicated || (handshake.isAddressProbe() && expectsMark(node)))) {
-                        handshake.reject(DisconnectReason.Kind.WRONG_SERVER, verdict.problem());
+                        handshake.reject(new DisconnectReason(
+                                DisconnectReason.Kind.WRONG_SERVER, verdict.problem(), verdict.mismatch()));
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
                         handshake.setBeforeAccept(() -> {
                             record(revision, verdict);
@@ -180,7 +182,7 @@ public final class IdentityGuard {
         if (verdict.status() == Status.UNVERIFIED && !hasStatus(node, Status.UNVERIFIED) && expectsMark(node)) {
             LOG.warn(
                     "serving an unverified server for {}",
-                    Verdict.explain(Map.of(verdict.problem(), List.of(node.id()))));
+                    IdentityProblem.explain(List.of(IdentityProblem.of(verdict))));
         }
         verifier.record(revision, verdict);
         lastUsedById.put(node.id(), verdict);
@@ -238,6 +240,11 @@ public final class IdentityGuard {
         return used != null
                 && !MovingKeys.server(used.node()).equals(MovingKeys.server(node))
                 && used.identity().isInSyncServerOf(node, revision);
+    }
+
+    /** Returns whether the node is served although its server has keys of unknown origin. */
+    public boolean isUnverified(Node node) {
+        return hasStatus(node, Status.UNVERIFIED) && expectsMark(node);
     }
 
     /** Returns a problem for each unreplicated node that is served although its server may be the wrong one. */

@@ -1,13 +1,8 @@
 package dev.clockwise.router.identity;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.node.IdentityMismatch;
 import dev.clockwise.router.node.NodeAddress;
-import dev.clockwise.topology.text.Formatting;
-import dev.clockwise.topology.text.Runbook;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The result of checking the server at a node's address.
@@ -28,11 +23,6 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
 
     /** The problem of an in-sync node that was given the address of another server. */
     public static final String ADDRESS_CHANGED = "the new address does not lead to the server that was in sync";
-
-    /** The command in {@link #explain}. Callers that know the topology's location replace it. */
-    public static final String ACCEPT_COMMAND = "clockwise accept -t TOPOLOGY";
-
-    private static final int MAX_LISTED = 5;
 
     /** What to do if a server's ACL denies access to its mark. */
     public static final String ACL_REMEDY = "allow +hgetall +hset +hdel on clockwise:replication";
@@ -74,35 +64,11 @@ public record Verdict(Status status, Node node, Node otherNode, ServerIdentity i
                 : UNKNOWN_KEYS;
     }
 
-    /** States each problem once, with the ids of the nodes that have it. */
-    public static String summarize(Map<String, List<String>> idsByProblem) {
-        return idsByProblem.entrySet().stream()
-                .limit(MAX_LISTED)
-                .map(group -> (group.getValue().size() == 1 ? "node " : "nodes ")
-                        + Formatting.list(
-                                group.getValue().stream()
-                                        .map(Formatting::quoted)
-                                        .toList(),
-                                MAX_LISTED) + ": " + group.getKey())
-                .collect(Collectors.joining("; "));
-    }
-
-    /** Like {@link #summarize}, followed by one remedy. */
-    public static String explain(Map<String, List<String>> idsByProblem) {
-        List<String> unknown = idsByProblem.get(UNKNOWN_KEYS);
-        String remedy = "Correct the DNS records, the data files, or the addresses with clockwise plan --address";
-        if (idsByProblem.containsKey(ADDRESS_CHANGED)) {
-            remedy =
-                    "If the former servers are still running, restore their addresses from clockwise topology history, which loses nothing. Then follow "
-                            + Runbook.REPLACE_SERVER;
-        } else if (unknown != null && idsByProblem.size() == 1) {
-            // Accepting another node's server could delete that node's only copy.
-            remedy += ". For copies of another fleet, follow " + Runbook.CLONE_FLEET
-                    + " instead. If the data is this fleet's, run " + ACCEPT_COMMAND + " "
-                    + (unknown.size() == 1 ? Formatting.shellQuote(unknown.get(0)) : "NODE");
-        } else if (idsByProblem.keySet().equals(Set.of(REMOVED_NODE))) {
-            remedy += ". If you have reused the server or renamed its node, run " + ACCEPT_COMMAND + " NODE";
+    /** Classifies the {@link #problem}. */
+    public IdentityMismatch mismatch() {
+        if (status != Status.MISPLACED) {
+            return IdentityMismatch.UNKNOWN_KEYS;
         }
-        return summarize(idsByProblem) + ". " + remedy;
+        return otherNode.isNone() ? IdentityMismatch.REMOVED_NODE : IdentityMismatch.OTHER_NODE;
     }
 }

@@ -11,6 +11,7 @@ import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.Verdict;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.node.DisconnectReason;
+import dev.clockwise.router.node.IdentityMismatch;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.sentinel.SentinelStatus;
@@ -128,9 +129,7 @@ public final class HealthMonitor {
                 failure = null;
             }
             NodeFault fault = failure == null ? probe.faultOf(node) : NodeFault.ofConnectFailure(node, failure);
-            if (fault != null
-                    && fault.cause() == HealthCause.NODE_FLUSHED
-                    && router.fleet().identities().wasInSyncElsewhere(table.revision(), node)) {
+            if (isAddressChanged(table, node, failure)) {
                 fault = new NodeFault(HealthCause.WRONG_SERVER, Verdict.ADDRESS_CHANGED, true);
             }
             if (!table.isCluster()
@@ -164,6 +163,24 @@ public final class HealthMonitor {
             cached = new Cached(inputs, health, loop.nanoTime());
         }
         return cached.health();
+    }
+
+    /** Returns why a node's server is wrong or unverified, or null. */
+    public @Nullable IdentityMismatch mismatchOf(Node node) {
+        DisconnectReason failure = loop.connectFailure(node);
+        if (isAddressChanged(router.fleet().table(), node, failure)) {
+            return IdentityMismatch.ADDRESS_CHANGED;
+        }
+        if (failure != null && failure.mismatch() != null) {
+            return failure.mismatch();
+        }
+        return router.fleet().identities().isUnverified(node) ? IdentityMismatch.UNKNOWN_KEYS : null;
+    }
+
+    private boolean isAddressChanged(RoutingTable table, Node node, @Nullable DisconnectReason failure) {
+        return failure != null
+                && failure.kind() == DisconnectReason.Kind.DATA_LOST
+                && router.fleet().identities().wasInSyncElsewhere(table.revision(), node);
     }
 
     /** Returns whether a node refuses to select the last of the topology's databases. */

@@ -1,12 +1,16 @@
 package dev.clockwise.router.node;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Why a channel was closed or could not be opened. {@code text} is a human-readable line.
  *
+ * @param mismatch the cause of a {@link Kind#WRONG_SERVER}; otherwise null
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden on types
-public record DisconnectReason(Kind kind, String text) {
+public record DisconnectReason(
+        Kind kind, String text, @Nullable IdentityMismatch mismatch) {
     public static final DisconnectReason TLS_CLOSED = of("the server closed the connection during the TLS handshake");
     public static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
     public static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
@@ -14,7 +18,7 @@ public record DisconnectReason(Kind kind, String text) {
     /** The text is the same in every locale, because {@code status} of earlier releases looks for it. */
     public static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
 
-    /** {@code status} recognizes this text, which earlier releases report too. */
+    /** {@code status} of earlier releases looks for this text. */
     public static final DisconnectReason STORE_UNREADABLE = new DisconnectReason(
             Kind.STORE_UNREADABLE,
             "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
@@ -44,6 +48,10 @@ public record DisconnectReason(Kind kind, String text) {
         DATA_LOST,
         WRONG_SERVER,
         OTHER
+    }
+
+    public DisconnectReason(Kind kind, String text) {
+        this(kind, text, null);
     }
 
     public static DisconnectReason of(String text) {

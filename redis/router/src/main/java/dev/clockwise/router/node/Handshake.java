@@ -47,7 +47,11 @@ public interface Handshake {
     void accept();
 
     /** Rejects the channel. */
-    void reject(DisconnectReason.Kind kind, String reason);
+    void reject(DisconnectReason reason);
+
+    default void reject(DisconnectReason.Kind kind, String reason) {
+        reject(new DisconnectReason(kind, reason));
+    }
 
     /** Rejects the channel because the node is running a script. The connection is retried later. */
     void rejectAsBusy();

@@ -49,7 +49,15 @@ public final class RejectionMeter {
     }
 
     /** A series with the remedy for all of its remaining causes. The remedy is null if the topology has removed them. */
-    public record HistoryEntry(Series series, @Nullable Remedy remedy) {}
+    public record HistoryEntry(Series series, @Nullable Remedy remedy) {
+        public boolean isResolved() {
+            return remedy == null;
+        }
+
+        public List<String> prefixesToUnshard() {
+            return remedy == null ? List.of() : remedy.prefixesToUnshard();
+        }
+    }
 
     private record Key(Reason reason, String command) {}
 

@@ -7,7 +7,6 @@ import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.health.HealthProblem;
-import dev.clockwise.router.rejection.Example;
 import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;
@@ -35,7 +34,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +46,7 @@ final class FleetEndpoint implements AdminEndpoint {
     private static final int MAX_NODES_WITH_HISTORY = 48;
     private static final int MAX_ROUTERS = 50;
     private static final int MAX_RESYNCS = 5;
-    private static final int MAX_REJECTIONS = 20;
+
     private static final int MAX_TEXT_LENGTH = 200;
 
     private final AdminContext context;
@@ -85,7 +83,7 @@ final class FleetEndpoint implements AdminEndpoint {
             writeNodes(json, fleet);
             writeMoveAndResyncs(json, fleet);
             writeHotKeys(json, fleet);
-            writeRejections(json, fleet.cluster());
+            RejectionJson.write(json, fleet.cluster());
             writeRouters(json, fleet);
             writeHistory(json, collector.history());
         });
@@ -208,25 +206,6 @@ final class FleetEndpoint implements AdminEndpoint {
                                 "done",
                                 Objects.requireNonNull(row.snapshot().replica()).resyncedKeys())
                         .number("total", fleet.estimateResyncKeys(row)));
-    }
-
-    static void writeRejections(Json json, ServedCluster cluster) {
-        boolean showKeys = cluster.listener().hotKeyOptions().names() == HotKeyOptions.Names.SHOWN;
-        json.objects(
-                "rejections",
-                cluster.recentRejections().stream().limit(MAX_REJECTIONS).toList(),
-                series -> {
-                    Example example = series.example();
-                    long ageNanos = cluster.fleet().controlLoop().nanoTime() - series.lastNanos();
-                    json.text("reason", series.reason().label())
-                            .text("severity", lowerCaseName(series.reason().severity()))
-                            .text("command", series.command())
-                            .number("count", series.count())
-                            .number("secondsAgo", TimeUnit.NANOSECONDS.toSeconds(ageNanos))
-                            .text("client", example.client())
-                            .text("example", showKeys ? example.withKeys() : example.withoutKeys())
-                            .text("remedy", example.remedy().text());
-                });
     }
 
     private static void writeHotKeys(Json json, FleetSnapshot fleet) {

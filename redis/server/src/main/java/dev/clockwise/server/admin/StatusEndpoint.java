@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.router.node.IdentityMismatch;
 import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;
@@ -67,19 +68,21 @@ final class StatusEndpoint implements AdminEndpoint {
                 .objects("nodes", fleet.rows(), row -> writeNode(json, fleet, row));
         FleetEndpoint.writePlacement(json, fleet.table());
         FleetEndpoint.writeRouters(json, fleet);
-        FleetEndpoint.writeRejections(json, fleet.cluster());
+        RejectionJson.write(json, fleet.cluster());
         FleetEndpoint.writeMoveAndResyncs(json, fleet);
     }
 
     private static void writeNode(Json json, FleetSnapshot fleet, FleetSnapshot.NodeRow row) {
         ReplicaSnapshot replica = row.snapshot().replica();
         FleetProbe.NodeUsage usage = row.usage();
+        IdentityMismatch mismatch = fleet.cluster().monitor().mismatchOf(row.node());
         json.text("id", row.node().id())
                 .text("address", RedactedAddress.of(row.node()))
                 .text("state", fleet.stateOf(row))
                 .bool("connectionRefused", fleet.isConnectionRefused(row))
                 .bool("waitingForStore", fleet.isWaitingForStore(row))
                 .bool("selectRefused", fleet.cluster().monitor().refusesSelect(row.node()))
+                .text("identityMismatch", mismatch == null ? null : mismatch.label())
                 .text("sync", replica == null ? null : replica.member().state().word())
                 .text("zone", row.node().zone())
                 .number("share", row.share())

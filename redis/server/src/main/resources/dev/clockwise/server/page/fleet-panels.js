@@ -116,10 +116,10 @@ export const hotKeys = ({ detect, keys }, style) => panel('hot', 'Hot keys *', k
   : html`<p class="hint">${detect ? 'No key is hot.' : 'Detection is turned off.'}</p>`);
 
 /** Lists the rejections that raise a warning. The headline and the node table already show outages. */
-export function rejections({ rejections: recent }) {
-  const warnings = recent.filter(({ severity }) => severity === 'warning');
-  return warnings.length ? panel('rejections', 'Rejected commands', html`<ul>${warnings.map(each => html`
-    <li><p><b>${each.command}</b> <small>${each.reason} · ${count(each.count)} in total · last ${each.secondsAgo} s ago · example from ${each.client}</small></p>
+export function rejections({ rejectionHistory }) {
+  const warnings = rejectionHistory.filter(({ severity }) => severity === 'warning');
+  return warnings.length ? panel('rejections', 'Rejected commands, last 24 hours', html`<ul>${warnings.map(each => html`
+    <li><p><b>${each.command}</b> <small>${each.reason} · ${count(each.count)} in total · last at ${time(each.lastAt)} · example from ${each.client}</small></p>
       <p class="key">${escapeInvisible(each.example)}</p>
       <p>Remedy: ${each.remedy}</p></li>`)}</ul>`) : nothing;
 }

@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
-import dev.clockwise.router.identity.Verdict;
+import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
@@ -502,16 +502,14 @@ public final class HealthHeadlines {
 
     /** Lists each server, because the correct addresses can be derived only from all of them. */
     private String describeUnexpectedData() {
-        Map<String, List<String>> idsByProblem = reports.stream()
-                .map(report -> Map.entry(
-                        Formatting.truncate(report.problem().detail(), 2 * MAX_DETAIL_LENGTH),
-                        report.problem().node().id()))
+        List<IdentityProblem> problems = reports.stream()
+                .map(report -> new IdentityProblem(
+                        report.problem().node().id(),
+                        report.view().mismatchOf(report.problem()),
+                        Formatting.truncate(report.problem().detail(), 2 * MAX_DETAIL_LENGTH)))
                 .distinct()
-                .collect(Collectors.groupingBy(
-                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
-        return "At "
-                + Verdict.explain(idsByProblem)
-                        .replace(Verdict.ACCEPT_COMMAND, view.target().commandLine("accept")) + ". ";
+                .toList();
+        return "At " + IdentityProblem.explain(problems, view.target().commandLine("accept")) + ". ";
     }
 
     private String describeBlockage() {

@@ -3,6 +3,7 @@ package dev.clockwise.server.admin.status;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.node.IdentityMismatch;
 import dev.clockwise.topology.json.RedactedAddress;
 import java.util.List;
 import java.util.Objects;
@@ -71,6 +72,7 @@ public record RouterView(
             boolean connectionRefused,
             boolean waitingForStore,
             boolean selectRefused,
+            @Nullable IdentityMismatch mismatch,
             @Nullable String sync,
             double share) {
 
@@ -117,6 +119,7 @@ public record RouterView(
                 fleet.isConnectionRefused(row),
                 fleet.isWaitingForStore(row),
                 fleet.cluster().monitor().refusesSelect(row.node()),
+                fleet.cluster().monitor().mismatchOf(row.node()),
                 replica == null ? null : replica.member().state().word(),
                 row.share());
     }
@@ -147,6 +150,11 @@ public record RouterView(
 
     boolean isWaitingForStore(HealthProblem problem) {
         return problem.isNodeFault() && nodeWith(problem).anyMatch(NodeView::waitingForStore);
+    }
+
+    /** Returns why a server is not trusted. Without evidence, it may be another node's, and must not be accepted. */
+    IdentityMismatch mismatchOf(HealthProblem problem) {
+        return nodeWith(problem).findFirst().map(NodeView::mismatch).orElse(IdentityMismatch.OTHER_NODE);
     }
 
     /** Returns the node that has a problem, or nothing if the problem is not about a node of the topology. */

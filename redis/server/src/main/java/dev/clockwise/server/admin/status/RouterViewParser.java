@@ -10,10 +10,12 @@ import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.node.IdentityMismatch;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,13 @@ import org.jspecify.annotations.Nullable;
  * {@code NumberFormatException} if an entry is malformed.
  */
 public final class RouterViewParser {
+
+    /** The details by which routers of earlier releases report a mismatch. */
+    private static final Map<String, IdentityMismatch> LEGACY_MISMATCHES = Map.of(
+            "unexpected data: keys that are not known to belong to this fleet", IdentityMismatch.UNKNOWN_KEYS,
+            "unexpected data: the server was last used for a node that is not in the topology",
+                    IdentityMismatch.REMOVED_NODE,
+            "the new address does not lead to the server that was in sync", IdentityMismatch.ADDRESS_CHANGED);
 
     private RouterViewParser() {}
 
@@ -85,7 +94,7 @@ public final class RouterViewParser {
 
     private static NodeView parseNode(Mapping node, List<HealthProblem> problems) {
         String id = text(node, "id");
-        // Routers of earlier releases lack these three fields, and report the facts only as text.
+        // Routers of earlier releases lack these fields, and report the facts only as text.
         List<HealthProblem> own = problems.stream()
                 .filter(problem -> problem.node().id().equals(id))
                 .toList();
@@ -112,8 +121,23 @@ public final class RouterViewParser {
                 refused,
                 waitingForStore,
                 selectRefused,
+                parseMismatch(node, own),
                 textOrNull(node, "sync"),
                 number(node, "share"));
+    }
+
+    private static @Nullable IdentityMismatch parseMismatch(Mapping node, List<HealthProblem> problems) {
+        if (node.find("identityMismatch") != null) {
+            return Stream.of(IdentityMismatch.values())
+                    .filter(mismatch -> mismatch.label().equals(textOrNull(node, "identityMismatch")))
+                    .findFirst()
+                    .orElse(null);
+        }
+        return Stream.of(HealthCause.WRONG_SERVER, HealthCause.UNVERIFIED_SERVER)
+                .flatMap(cause -> problems.stream().filter(problem -> problem.cause() == cause))
+                .findFirst()
+                .map(problem -> LEGACY_MISMATCHES.get(problem.detail()))
+                .orElse(null);
     }
 
     private static boolean flagOr(Mapping fields, String name, boolean fallback) {

@@ -71,6 +71,14 @@ public final class ServedCluster {
                 .recent(fleet().controlLoop().nanoTime());
     }
 
+    /** Returns the rejections of the last day, most urgent first. */
+    public List<RejectionMeter.HistoryEntry> rejectionHistory() {
+        return listener.clients()
+                .meter()
+                .rejections()
+                .history(fleet().controlLoop().nanoTime(), fleet().table().topology());
+    }
+
     public Fleet fleet() {
         return listener.fleet();
     }

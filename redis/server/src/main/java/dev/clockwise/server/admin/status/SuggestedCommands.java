@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin.status;
 
+import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.text.Formatting;
@@ -67,9 +68,17 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
 
     /** Suggests serving more databases. The command itself checks that their keys are on their owners. */
     String raiseDatabases(int count) {
-        boolean safe =
-                canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
-        return commandIf(safe, "move", " --databases " + count);
+        return commandIf(canMove(), "move", " --databases " + count);
+    }
+
+    /** Suggests one move that unshards all of the prefixes, if there are any. */
+    public String unshard(Stream<String> prefixes) {
+        String options = Remedy.unshardOptions(prefixes.distinct().sorted().toList());
+        return commandIf(canMove() && !options.isEmpty(), "move", " " + options);
+    }
+
+    private boolean canMove() {
+        return canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
     }
 
     String listRouters() {

@@ -38,6 +38,20 @@ class RouterViewParserTest {
         assertThat(adviceFor("", cause, "reworded")).doesNotContain(advice);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            unknown-keys    | If the data is this fleet | unexpected data: keys that are not known to belong to this fleet
+            removed-node    | If you have reused        | unexpected data: the server was last used for a node that is not in the topology
+            address-changed | restore their addresses   | the new address does not lead to the server that was in sync
+            """)
+    void identityRemedyFollowsTheFieldAndOnlyWithoutItTheDetail(String mismatch, String advice, String detail) {
+        String field = ", \"identityMismatch\": ";
+        assertThat(adviceFor(field + '"' + mismatch + '"', "wrong-server", "reworded"))
+                .contains(advice);
+        assertThat(adviceFor(field + "null", "wrong-server", detail)).doesNotContain(advice, "accept");
+        assertThat(adviceFor("", "wrong-server", detail)).contains(advice);
+    }
+
     /** Adds the field to both the fleet and its node. */
     private static String adviceFor(String field, String cause, String detail) {
         RouterView view = parse("""

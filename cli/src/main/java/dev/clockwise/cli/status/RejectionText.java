@@ -1,0 +1,53 @@
+package dev.clockwise.cli.status;
+
+import static dev.clockwise.server.admin.status.JsonFields.items;
+import static dev.clockwise.server.admin.status.JsonFields.number;
+import static dev.clockwise.server.admin.status.JsonFields.text;
+
+import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.router.rejection.RejectionMeter;
+import dev.clockwise.topology.document.Value.Mapping;
+import dev.clockwise.topology.text.Formatting;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Prints a router's rejections: every warning, and the latest ones that outages have caused. */
+final class RejectionText {
+    private static final int MAX_OUTAGES = 5;
+
+    private RejectionText() {}
+
+    static void print(Terminal terminal, Mapping cluster) {
+        // Routers of earlier releases send only the recent rejections, or neither field.
+        String field = cluster.find("rejectionHistory") != null ? "rejectionHistory" : "rejections";
+        List<Mapping> all = cluster.find(field) == null ? List.of() : items(cluster, field);
+        List<Mapping> outages = withSeverity(all, "outage")
+                .sorted(Comparator.comparingDouble(rejection -> number(rejection, "secondsAgo")))
+                .toList();
+        Stream.concat(withSeverity(all, "warning"), outages.stream().limit(MAX_OUTAGES))
+                .forEach(rejection -> printOne(terminal, rejection));
+        if (outages.size() > MAX_OUTAGES) {
+            terminal.println("use --json to list " + (outages.size() - MAX_OUTAGES) + " more");
+        }
+    }
+
+    private static Stream<Mapping> withSeverity(List<Mapping> rejections, String severity) {
+        return rejections.stream()
+                .filter(rejection -> text(rejection, "severity").equals(severity));
+    }
+
+    private static void printOne(Terminal terminal, Mapping rejection) {
+        long seconds = (long) number(rejection, "secondsAgo");
+        boolean isOld = seconds >= RejectionMeter.WINDOW.toSeconds() && rejection.find("lastAt") != null;
+        terminal.println();
+        terminal.println("rejected: " + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
+                + Formatting.count((long) number(rejection, "count")) + " in total, last "
+                + (isOld ? "at " + text(rejection, "lastAt") : seconds + " s ago"));
+        if (isOld && text(rejection, "severity").equals("outage")) {
+            return; // the remedy for a past outage, such as a recovery, may be wrong now
+        }
+        terminal.println("  example from " + text(rejection, "client") + ": " + text(rejection, "example"));
+        terminal.println("  remedy: " + text(rejection, "remedy"));
+    }
+}

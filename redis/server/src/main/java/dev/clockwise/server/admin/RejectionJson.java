@@ -1,0 +1,59 @@
+package dev.clockwise.server.admin;
+
+import dev.clockwise.router.error.Remedy;
+import dev.clockwise.router.rejection.Example;
+import dev.clockwise.router.rejection.RejectionMeter;
+import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.hot.HotKeyOptions;
+import dev.clockwise.topology.json.Json;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a listener's rejections for {@code /status} and the fleet view. */
+final class RejectionJson {
+    private static final int MAX_RECENT = 20;
+    private static final int MAX_HISTORY = 200;
+
+    private RejectionJson() {}
+
+    static void write(Json json, ServedCluster cluster) {
+        json.objects(
+                "rejections",
+                cluster.recentRejections().stream().limit(MAX_RECENT).toList(),
+                series -> writeSeries(json, cluster, series, series.example().remedy()));
+        json.objects(
+                "rejectionHistory",
+                cluster.rejectionHistory().stream().limit(MAX_HISTORY).toList(),
+                entry -> {
+                    Instant lastAt =
+                            Instant.now().minus(age(cluster, entry.series())).truncatedTo(ChronoUnit.SECONDS);
+                    writeSeries(json, cluster, entry.series(), entry.remedy());
+                    json.text("lastAt", lastAt.toString())
+                            .bool("resolved", entry.isResolved())
+                            .array("unshard", entry.prefixesToUnshard(), json::text);
+                });
+    }
+
+    private static void writeSeries(
+            Json json, ServedCluster cluster, RejectionMeter.Series series, @Nullable Remedy remedy) {
+        boolean showKeys = cluster.listener().hotKeyOptions().names() == HotKeyOptions.Names.SHOWN;
+        Example example = series.example();
+        json.text("reason", series.reason().label())
+                .text("severity", series.reason().severity().name().toLowerCase(Locale.ROOT))
+                .text("command", series.command())
+                .number("count", series.count())
+                .number("secondsAgo", age(cluster, series).toSeconds())
+                .text("client", example.client())
+                .text("example", showKeys ? example.withKeys() : example.withoutKeys())
+                .text(
+                        "remedy",
+                        remedy == null ? "none is needed, because its prefixes are unsharded now" : remedy.text());
+    }
+
+    private static Duration age(ServedCluster cluster, RejectionMeter.Series series) {
+        return Duration.ofNanos(cluster.fleet().controlLoop().nanoTime() - series.lastNanos());
+    }
+}
