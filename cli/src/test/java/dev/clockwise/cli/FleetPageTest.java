@@ -197,6 +197,19 @@ class FleetPageTest extends InBrowser {
     }
 
     @Test
+    void rejectedPrefixesGetOneCommand() throws Exception {
+        fleet.writeTopology(Revision.of(
+                TestFleet.ring(fleet.startNodes(2)).withSharding(Sharding.of(List.of("<i>:", "cart:", "safe:"), "a"))));
+        TestClient client = fleet.add(new TestClient(serve("topology: topology.yaml")));
+        client.call("RENAME <i>:1 <i>:2");
+        client.call("SINTER cart:1 cart:2");
+        open("fleet");
+        await(".rejections code", "--unshard '<i>:' --unshard cart:");
+        assertLayout();
+        saveScreenshot("unshard");
+    }
+
+    @Test
     void thePlacementIsNamedWithItsHashTag() throws Exception {
         fleet.writeTopology(Revision.of(Topology.of(RingRule.NATIVE.withTag(HashTag.BRACES), fleet.startNodes(1))));
         serve("topology: topology.yaml");

@@ -90,6 +90,7 @@ class RejectionHistoryTest {
                 .doesNotContain("sinter", "run recover"));
         assertThat(router.json("/status").at("/clusters/0/rejections").toString())
                 .isEqualTo("[]");
+        assertThat(router.get("/status").body()).doesNotContain("run recover");
     }
 
     private static void recordHoursAgo(ServedRouter router, int hours, RouterError error) {

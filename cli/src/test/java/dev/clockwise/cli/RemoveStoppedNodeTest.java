@@ -84,6 +84,8 @@ class RemoveStoppedNodeTest {
 
     private void assertRefusedWithoutPlan(String change) {
         CommandRun run = operator.run(2, "move --yes " + change);
-        assertThat(run.text() + run.err()).contains("refused (no-answer)").doesNotContain("--apply");
+        assertThat(run.text() + run.err())
+                .contains("refused (no-answer)", "failures.md#a-node-is-down")
+                .doesNotContain("--apply");
     }
 }

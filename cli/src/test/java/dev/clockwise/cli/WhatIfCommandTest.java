@@ -4,10 +4,12 @@ import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.FreePorts;
+import dev.clockwise.topology.document.Revision;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -61,7 +63,7 @@ class WhatIfCommandTest {
     void deadNodeWithReplicasIsRemovedByAMove() throws Exception {
         ServedRouter router = startReplicatedWithDeadNode();
         JsonNode reweight = router.json("/page/whatif?change=weight&node=a&weight=2");
-        assertThat(note(reweight)).contains("skips b");
+        assertThat(note(reweight)).contains("skips b", "fewer copies");
         run(0, reweight, " --yes --patience 10");
         JsonNode removal = router.json("/page/whatif?change=remove&node=b");
         assertThat(note(removal)).contains("rebuilt from replicas");
@@ -86,7 +88,32 @@ class WhatIfCommandTest {
         awaitHeadline(router, "b is down");
         JsonNode plan = router.json("/page/whatif?change=remove&node=b");
         assertThat(note(plan)).contains("abandons", "Wait for its Sentinels").doesNotContain("bring");
-        run(0, plan, "");
+        run(2, plan, " --yes");
+        CommandRun.expecting(0, note(plan).replaceFirst(".*: clockwise ", ""));
+    }
+
+    @Test
+    void silentNodeIsRemovedByAMoveThatKeepsItsKeys() throws Exception {
+        operator.startNodes(3, 1);
+        ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), ", timeouts: { connect: 1s, reply: 1s }");
+        fleet.callNode("b", "CLIENT PAUSE 600000");
+        awaitHeadline(router, "b is down");
+
+        JsonNode plan = router.json("/page/whatif?change=remove&node=b");
+        assertThat(plan.get("command").asString())
+                .isEqualTo("clockwise move -t " + fleet.topologyFile() + " --remove b");
+        assertThat(plan.get("abandons").asBoolean()).isFalse();
+        assertThat(note(plan)).contains("may still", "permanently lost").endsWith("--remove b --apply");
+    }
+
+    @Test
+    void runningUnshardedNodeGetsASuccessor() throws Exception {
+        fleet.writeTopology(
+                Revision.of(TestFleet.ring(fleet.startNodes(2)).withSharding(Sharding.of(List.of("k"), "a"))));
+
+        JsonNode plan = operator.startRouter().json("/page/whatif?change=remove&node=a");
+        assertThat(note(plan)).contains("unsharded keys move to b");
+        run(0, plan, " --yes --patience 10");
     }
 
     @Test

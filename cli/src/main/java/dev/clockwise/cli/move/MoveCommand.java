@@ -315,7 +315,7 @@ public final class MoveCommand implements Callable<Integer> {
     }
 
     /**
-     * Explains how to remove stopped nodes without their keys. Returns an empty string if {@code plan --apply} would be
+     * Explains how to remove stopped nodes without their keys. Refers to the manual if {@code plan --apply} would be
      * refused, or would abandon keys that a running server may have, such as a replica behind Sentinel.
      */
     private String adviseOnStoppedNodes(
@@ -329,7 +329,7 @@ public final class MoveCommand implements Callable<Integer> {
                 || before.revision().state() != Revision.State.PLAIN
                 || removed.stream().anyMatch(node -> NodeAddress.of(node).sentinelAddress() != null)
                 || ChangePlan.of(before, after, terminal).warning() != null) {
-            return "";
+            return ". For a node that is down, see docs/guides/failures.md#a-node-is-down";
         }
         String change = removed.stream()
                 .map(node -> "--remove " + Formatting.shellQuote(node.id()))
@@ -345,7 +345,10 @@ public final class MoveCommand implements Callable<Integer> {
         if (refused) {
             throw new CliException("a preflight check rejected this move ("
                     + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed"
-                    + advice);
+                    + (preflight.findings().stream()
+                                    .anyMatch(finding -> finding.name().equals("no-answer"))
+                            ? advice
+                            : ""));
         }
         terminal.warn(
                 MoveText.notMovedMessage(preflight.hasFinding(PreflightFinding.Level.RISK) && !force, isInteractive()));

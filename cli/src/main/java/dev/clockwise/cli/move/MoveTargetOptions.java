@@ -95,7 +95,7 @@ final class MoveTargetOptions {
 
     boolean onlyRemovesNodes() {
         return !changes.isEmpty()
-                && changes.hasOnlyRemovals()
+                && changes.isEmptyExceptForRemovals()
                 && placement == null
                 && replicas == null
                 && !databases.isGiven();

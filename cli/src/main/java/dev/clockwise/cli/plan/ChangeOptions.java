@@ -74,11 +74,11 @@ public final class ChangeOptions {
 
     /** Returns whether no change was specified. */
     public boolean isEmpty() {
-        return removed.isEmpty() && hasOnlyRemovals();
+        return removed.isEmpty() && isEmptyExceptForRemovals();
     }
 
     /** Returns whether no option other than {@code --remove} was specified. */
-    public boolean hasOnlyRemovals() {
+    public boolean isEmptyExceptForRemovals() {
         return added.isEmpty() && weights.isEmpty() && zones.isEmpty() && addresses.isEmpty() && sharding.isEmpty();
     }
 

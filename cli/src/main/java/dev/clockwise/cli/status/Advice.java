@@ -88,7 +88,7 @@ record Advice(String cluster, String title, String text, String command) {
             advice.add(new Advice(
                     name,
                     "Commands have combined sharded keys.",
-                    "They fail until the keys have a common hash tag, or are moved to the unsharded node.",
+                    "If applications still send them, move those keys to the unsharded node.",
                     unshard));
         }
         return advice;

@@ -5,7 +5,6 @@ import static dev.clockwise.server.admin.status.JsonFields.number;
 import static dev.clockwise.server.admin.status.JsonFields.text;
 
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.router.rejection.RejectionMeter;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.Comparator;
@@ -39,13 +38,14 @@ final class RejectionText {
 
     private static void printOne(Terminal terminal, Mapping rejection) {
         long seconds = (long) number(rejection, "secondsAgo");
-        boolean isOld = seconds >= RejectionMeter.WINDOW.toSeconds() && rejection.find("lastAt") != null;
+        boolean isOld =
+                rejection.find("recent") != null && text(rejection, "recent").equals("false");
         terminal.println();
         terminal.println("rejected: " + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
                 + Formatting.count((long) number(rejection, "count")) + " in total, last "
                 + (isOld ? "at " + text(rejection, "lastAt") : seconds + " s ago"));
         if (isOld && text(rejection, "severity").equals("outage")) {
-            return; // the remedy for a past outage, such as a recovery, may be wrong now
+            return;
         }
         terminal.println("  example from " + text(rejection, "client") + ": " + text(rejection, "example"));
         terminal.println("  remedy: " + text(rejection, "remedy"));

@@ -121,7 +121,10 @@ final class StatusText {
                     percent(node, "share") + (text(node, "id").equals(unshardedNode) ? " + unsharded" : ""),
                     isNull(node, "keys") ? noCount : count(node, "keys"),
                     bytes(node, "usedBytes") + (isNull(node, "maxBytes") ? "" : " of " + bytes(node, "maxBytes")),
-                    textOrNone(node, "address"));
+                    textOrNone(node, "address")
+                            + (node.find("primary") == null || isNull(node, "primary")
+                                    ? ""
+                                    : " (primary " + text(node, "primary") + ")"));
         }
         joining.forEach(node -> table.addRow(
                 text(node, "id"), "joining", textOrNone(node, "zone"), NONE, NONE, NONE, textOrNone(node, "address")));

@@ -20,8 +20,7 @@ import java.util.stream.Collectors;
 
 /**
  * Locks out routers and movers that use an older topology version. It raises each server's fence (the minimum version
- * for new connections), and then kills the existing outdated connections. This happens mainly during the hold, the
- * hold of commands at cutover.
+ * for new connections), and then kills the existing outdated connections. This happens mainly during the hold.
  */
 final class FenceBarrier {
     private static final int MAX_LISTED = 3;

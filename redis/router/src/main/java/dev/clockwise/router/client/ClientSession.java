@@ -406,9 +406,9 @@ public final class ClientSession {
         RouterError error =
                 ErrorPrefix.ERR.error(isLimit ? Reason.LIMIT : Reason.INVALID, "Protocol error: " + cause.getMessage());
 
+        String redacted = requests.isLoggedIn() ? "Protocol error: …" : "Protocol error before login";
         closingWithError = true;
-        reserveReply(null, false)
-                .completeWithError(requests.isLoggedIn() ? error : error.redactedAs("Protocol error before login"));
+        reserveReply(null, false).completeWithError(isLimit ? error : error.redactedAs(redacted));
         closeGracefully();
     }
 

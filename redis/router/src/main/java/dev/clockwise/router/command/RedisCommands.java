@@ -191,7 +191,7 @@ public final class RedisCommands {
             return ErrorPrefix.ERR.error("this is a Redis port, not an HTTP port: closing the connection");
         }
         return RouterError.asInRedis(discovery.table().unknownCommandError(request))
-                .redactedAs("unknown command …");
+                .redactedAs("unknown command or subcommand …");
     }
 
     /** Returns the error if this client may not run the command now, or null. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * its first transaction, and any channel is closed if one of these rejections occurs later.
  */
 final class TransactionGuard {
-    /** The errors of EXEC that end the transaction.  */
+    /** The errors of EXEC that end the transaction. */
     private static final Pattern ENDS_TRANSACTION =
             Pattern.compile("(EXECABORT|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|CROSSSLOT) .*");
 

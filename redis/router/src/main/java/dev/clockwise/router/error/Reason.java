@@ -2,7 +2,7 @@ package dev.clockwise.router.error;
 
 import java.util.Locale;
 
-/** Why the router rejected a command.  */
+/** Why the router rejected a command. */
 public enum Reason {
     CROSS_NODE(Severity.WARNING, "use a hash tag"),
     CROSS_SLOT(Severity.WARNING, "use a hash tag"),

@@ -183,6 +183,11 @@ public final class HealthMonitor {
                 && router.fleet().identities().wasInSyncElsewhere(table.revision(), node);
     }
 
+    /** Returns the host and port of a Sentinel node's primary; null for other nodes, or if it is unknown. */
+    public @Nullable String primaryOf(Node node) {
+        return loop.sentinelStatus(node).primary();
+    }
+
     /** Returns whether a node refuses to select the last of the topology's databases. */
     public boolean refusesSelect(Node node) {
         return probe.databaseProblemOf(node) != null;

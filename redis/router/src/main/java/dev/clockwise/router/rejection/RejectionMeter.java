@@ -138,13 +138,18 @@ public final class RejectionMeter {
             if (!series.isWithin(HISTORY, nowNanos)) {
                 continue;
             }
-            if (prefix.equals(NO_PREFIX)) {
+            if (series.reason.severity() == Reason.Severity.OUTAGE && !series.isWithin(WINDOW, nowNanos)) {
+                // The remedy for a past outage, such as a recovery, may be wrong now.
+                remedy = Remedy.afterColon(series.reason.defaultRemedy());
+            } else if (prefix.equals(NO_PREFIX)) {
                 remedy = series.example.remedy();
             } else if (sharding == null) { // all keys are sharded now
                 return remedy != null ? remedy : Remedy.afterColon(series.reason.defaultRemedy());
             } else if (stillSharded.addAll(
                     sharding.prefixes().stream().filter(prefix::startsWith).toList())) {
                 remedy = series.example.remedy().withPrefixesToUnshard(List.copyOf(stillSharded));
+            } else if (remedy == null && sharding.prefixes().stream().anyMatch(other -> other.startsWith(prefix))) {
+                remedy = Remedy.afterColon("send the command again to test it, because a narrower prefix is sharded");
             }
         }
         return remedy;

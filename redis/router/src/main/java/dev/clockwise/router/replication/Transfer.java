@@ -186,7 +186,10 @@ final class Transfer {
                 });
     }
 
-    /** Describes a failed read. A TOOLARGE reply is always caused by the batch's first key. */
+    /**
+     * Describes a failed read. The replication script has no TOOLARGE error, so that prefix means that the reply did
+     * not fit in memory, which is always caused by the batch's first key.
+     */
     private RuntimeException describeReadFailure(Throwable error, byte[] firstKey) {
         ReplicationException failed = ReplicationException.of(error);
         return failed.text().startsWith(ErrorPrefix.TOOLARGE + " ")

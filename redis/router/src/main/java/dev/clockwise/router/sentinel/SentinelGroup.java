@@ -105,7 +105,9 @@ final class SentinelGroup implements PrimaryTracker {
     }
 
     SentinelStatus status() {
+        Server known = primary;
         return new SentinelStatus(
+                known == null ? null : known.toString(),
                 unreachable.values().stream().sorted().toList(),
                 disagreement,
                 links.stream().flatMap(SentinelLink::rejection).toList());

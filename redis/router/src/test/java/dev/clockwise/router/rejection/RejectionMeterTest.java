@@ -60,6 +60,7 @@ class RejectionMeterTest {
 
         assertThat(remedies(1, sharding("b:", "c:"))).containsExactly(MOVE + "--unshard b:");
         assertThat(remedies(1, sharding("app:"))).containsExactly(MOVE + "--unshard app:");
+        assertThat(remedies(1, sharding("b:v2:"))).singleElement().asString().contains("narrower");
         assertThat(remedies(1, sharding("c:"))).containsExactly("resolved");
         assertThat(remedies(1, ALL_SHARDED)).containsExactly("use a hash tag");
     }

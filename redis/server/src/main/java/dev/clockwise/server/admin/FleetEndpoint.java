@@ -83,7 +83,8 @@ final class FleetEndpoint implements AdminEndpoint {
             writeNodes(json, fleet);
             writeMoveAndResyncs(json, fleet);
             writeHotKeys(json, fleet);
-            RejectionJson.write(json, fleet.cluster());
+            RejectionJson.write(json, cluster);
+            RejectionJson.writeUnshardCommand(json, fleet);
             writeRouters(json, fleet);
             writeHistory(json, collector.history());
         });
@@ -135,6 +136,7 @@ final class FleetEndpoint implements AdminEndpoint {
             FleetProbe.NodeUsage usage = row.usage();
             json.text("id", row.node().id())
                     .text("address", RedactedAddress.of(row.node()))
+                    .text("primary", fleet.cluster().monitor().primaryOf(row.node()))
                     .weight("weight", row.node().weight())
                     .text("state", fleet.stateOf(row))
                     .text(

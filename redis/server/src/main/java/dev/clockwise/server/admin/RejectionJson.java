@@ -3,13 +3,18 @@ package dev.clockwise.server.admin;
 import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.rejection.Example;
 import dev.clockwise.router.rejection.RejectionMeter;
+import dev.clockwise.server.admin.status.FleetSnapshot;
+import dev.clockwise.server.admin.status.RouterView;
 import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.admin.status.SuggestedCommands;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a listener's rejections for {@code /status} and the fleet view. */
@@ -32,9 +37,16 @@ final class RejectionJson {
                             Instant.now().minus(age(cluster, entry.series())).truncatedTo(ChronoUnit.SECONDS);
                     writeSeries(json, cluster, entry.series(), entry.remedy());
                     json.text("lastAt", lastAt.toString())
+                            .bool("recent", age(cluster, entry.series()).compareTo(RejectionMeter.WINDOW) < 0)
                             .bool("resolved", entry.isResolved())
                             .array("unshard", entry.prefixesToUnshard(), json::text);
                 });
+    }
+
+    static void writeUnshardCommand(Json json, FleetSnapshot fleet) {
+        Stream<String> prefixes =
+                fleet.cluster().rejectionHistory().stream().flatMap(entry -> entry.prefixesToUnshard().stream());
+        json.text("unshardCommand", new SuggestedCommands(List.of(RouterView.of(fleet)), true).unshard(prefixes));
     }
 
     private static void writeSeries(

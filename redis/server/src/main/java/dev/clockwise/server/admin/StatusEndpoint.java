@@ -78,6 +78,7 @@ final class StatusEndpoint implements AdminEndpoint {
         IdentityMismatch mismatch = fleet.cluster().monitor().mismatchOf(row.node());
         json.text("id", row.node().id())
                 .text("address", RedactedAddress.of(row.node()))
+                .text("primary", fleet.cluster().monitor().primaryOf(row.node()))
                 .text("state", fleet.stateOf(row))
                 .bool("connectionRefused", fleet.isConnectionRefused(row))
                 .bool("waitingForStore", fleet.isWaitingForStore(row))

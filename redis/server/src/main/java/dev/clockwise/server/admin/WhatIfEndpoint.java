@@ -74,9 +74,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
         ChangeAdvisor advisor = new ChangeAdvisor(fleet);
         RoutingTable table = fleet.table();
         Topology before = table.topology();
-        Topology changed = applyChange(table, change, id, weight);
-        boolean abandons = change.equals("remove") && advisor.removalAbandonsKeys(id);
-        Topology target = abandons ? advisor.withUnshardedNode(changed) : changed;
+        Topology target = advisor.withUnshardedNode(applyChange(table, change, id, weight));
         if (target.nodes().stream().noneMatch(Node::isActive)) {
             throw new IllegalArgumentException("no node would own any keys: add another node first");
         }
@@ -98,8 +96,8 @@ final class WhatIfEndpoint implements AdminEndpoint {
         String address = change.equals("add") && !embedded ? FleetKind.of(table).addressOption(before, id) : "";
         boolean zoned = before.replicas() > 1 && before.nodes().stream().anyMatch(node -> node.zone() != null);
         String zone = change.equals("add") && zoned ? " --zone " + Formatting.shellQuote(id + "=ZONE") : "";
-        ChangeAdvisor.Proposal proposal = abandons
-                ? advisor.abandon(id, after)
+        ChangeAdvisor.Proposal proposal = change.equals("remove") && advisor.isDownWithoutReplicas(id)
+                ? advisor.removeDownNode(id, after)
                 : advisor.move(ChangeAdvisor.option(change, option) + address + zone, after.topology());
         return AdminResponse.json(
                 200,
@@ -107,7 +105,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
                         .number("version", table.version())
                         .text("node", id)
                         .number("share", share)
-                        .bool("abandons", abandons)
+                        .bool("abandons", proposal.abandonsKeys())
                         .text("note", proposal.note())
                         .text("command", proposal.command())));
     }

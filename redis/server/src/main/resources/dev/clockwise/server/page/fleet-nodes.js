@@ -21,8 +21,8 @@ function sparkline({ history, commandsPerSecond }, { top, span }) {
 }
 
 /** Renders a node's name, address and state. The default scheme is left out, as is an address that repeats the name. */
-function rowHeader({ id, address, cause = '' }, style, state, down) {
-  const server = address?.replace(/^redis:\/\//, '') ?? id;
+function rowHeader({ id, address, primary, cause = '' }, style, state, down) {
+  const server = primary ? `${primary}, primary of ${address}` : address?.replace(/^redis:\/\//, '') ?? id;
   return html`
     <th scope="row"><div>
       ${badge(style, down ? 'hollow' : '')}

@@ -116,9 +116,10 @@ export const hotKeys = ({ detect, keys }, style) => panel('hot', 'Hot keys *', k
   : html`<p class="hint">${detect ? 'No key is hot.' : 'Detection is turned off.'}</p>`);
 
 /** Lists the rejections that raise a warning. The headline and the node table already show outages. */
-export function rejections({ rejectionHistory }) {
+export function rejections({ rejectionHistory, unshardCommand }) {
   const warnings = rejectionHistory.filter(({ severity }) => severity === 'warning');
-  return warnings.length ? panel('rejections', 'Rejected commands, last 24 hours', html`<ul>${warnings.map(each => html`
+  return warnings.length ? panel('rejections', 'Rejected commands, last 24 hours', html`
+    ${unshardCommand ? html`<p>To keep their keys together: ${command(unshardCommand)}</p>` : nothing}<ul>${warnings.map(each => html`
     <li><p><b>${each.command}</b> <small>${each.reason} · ${count(each.count)} in total · last at ${time(each.lastAt)} · example from ${each.client}</small></p>
       <p class="key">${escapeInvisible(each.example)}</p>
       <p>Remedy: ${each.remedy}</p></li>`)}</ul>`) : nothing;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.testing.MonitoredPrimary;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.server.admin.http.AdminOptions;
@@ -52,6 +53,20 @@ class NodeAddressesTest {
         String server = "127.0.0.1:" + cluster.primaries().get(1).port();
         cluster.primaries().get(1).close();
         assertShownSafely(router, server, "redis://" + server);
+    }
+
+    @Test
+    void deadPrimaryOfASentinelNodeIsShownWithItsOwnAddress() throws Exception {
+        MonitoredPrimary group = new MonitoredPrimary(fleet, 600_000);
+        ServedRouter router = ServedRouter.start(fleet.newRouter(List.of(group.node("a"))));
+        assertThat(router.openClient().call("SET k v")).isEqualTo("+OK\r\n");
+        String server = "127.0.0.1:" + group.primary().port();
+        group.primary().close();
+
+        eventually(() -> assertThat(
+                        router.json("/page/fleet").at("/headlines/0/text").asString())
+                .startsWith("Address: " + server));
+        assertThat(router.json("/status").findValuesAsString("primary")).containsExactly(server);
     }
 
     private void assertShownSafely(ServedRouter router, String id, String address) throws Exception {

@@ -333,7 +333,7 @@ public final class Transaction {
         submit(exec, backend, split.toParts(exec, connections::take));
     }
 
-    /** Returns a node for a transaction without keys.  */
+    /** Returns a node for a transaction without keys. */
     private Node keylessNode(RoutePlanner planner) {
         for (QueuedCommand command : body.commands()) {
             Node preferred = planner.transactions().preferredNode(command.spec(), command::parseRequest);

@@ -23,7 +23,7 @@ public final class ChangeAdvisor {
     private static final int MAX_LISTED_NODES = 3;
 
     /** A command line, and a note on what it loses or why it would be refused. The note may be empty. */
-    public record Proposal(String command, String note) {}
+    public record Proposal(String command, String note, boolean abandonsKeys) {}
 
     private final FleetSnapshot fleet;
     private final RouterView view;
@@ -40,7 +40,7 @@ public final class ChangeAdvisor {
     }
 
     /** Returns whether a node is down and has no replicas to move its keys from. */
-    public boolean removalAbandonsKeys(String id) {
+    public boolean isDownWithoutReplicas(String id) {
         return view.backend().equals("standalone")
                 && isDown(id)
                 && view.health().problems(HealthCause.NODE_DOWN).stream()
@@ -58,13 +58,13 @@ public final class ChangeAdvisor {
                 .orElse(target);
     }
 
-    /** Proposes the removal of a node for which {@link #removalAbandonsKeys} holds. */
-    public Proposal abandon(String id, Placement after) {
+    /**
+     * Proposes the removal of a node that {@link #isDownWithoutReplicas}. Its keys are abandoned only if its server has
+     * stopped: a silent server may be reachable from elsewhere, and a Sentinel node may have a replica.
+     */
+    public Proposal removeDownNode(String id, Placement after) {
         Placement current = fleet.table().placement();
-        Optional<String> unshardedNode = after.topology()
-                .sharding()
-                .filter(sharding -> !before.sharding().equals(Optional.of(sharding)))
-                .map(Sharding::unshardedNode);
+        Optional<String> unshardedNode = newUnshardedNode(after.topology());
         boolean needsKeys = Movement.bestMethod(current, after) == Method.COUNTED;
         boolean affectsOthers =
                 needsKeys || !Movement.of(current, after).needless().isZero();
@@ -73,25 +73,47 @@ public final class ChangeAdvisor {
                 + unshardedNode.map(node -> option("unsharded-node", node)).orElse("")
                 + (needsKeys ? " --keys FILE" : "")
                 + (affectsOthers || unshardedNode.isPresent() ? " --apply --force" : " --apply");
-        String note = "This copies nothing. It abandons the keys on " + Headline.shortId(Node.of(id))
-                + (unshardedNode.isPresent() ? ", including all unsharded keys" : "") + ", even if it comes back."
-                + (affectsOthers ? " With this placement, some keys of the other nodes go missing too." : "")
-                + " "
-                + remedyFor(
-                        down.stream().filter(node -> node.id().equals(id)).toList(),
-                        "To keep them, bring the node back first.");
-        return withStoreNote(command, note);
+        String loss = "abandons the keys on " + Headline.shortId(Node.of(id))
+                + (unshardedNode.isPresent() ? ", including all unsharded keys" : "") + ", even if it comes back"
+                + (affectsOthers ? ". With this placement, some keys of the other nodes go missing too" : "");
+        List<NodeView> node = down.stream().filter(each -> each.id().equals(id)).toList();
+        if (node.get(0).connectionRefused() && !node.get(0).hasSentinels()) {
+            return withStoreNote(
+                    command, "This copies nothing. It " + loss + ". To keep them, bring the node back first.", true);
+        }
+        return withStoreNote(
+                moveCommand(option("remove", id), after.topology()),
+                "A server may still have this node's keys. The move keeps them, but is refused unless the node answers. "
+                        + remedyFor(node, "Check its machine and the network.")
+                        + " If the node is permanently lost, use plan instead, which " + loss + ": " + command,
+                false);
     }
 
     /** Proposes a move with the given options, each of which has a leading space. */
     public Proposal move(String options, Topology after) {
-        return withStoreNote(
-                view.target().commandLine("move") + options,
-                fleet.table()
-                        .revision()
-                        .replication()
-                        .map(replication -> replicatedNote(replication, after))
-                        .orElseGet(this::unreplicatedNote));
+        String note = fleet.table()
+                .revision()
+                .replication()
+                .map(replication -> replicatedNote(replication, after))
+                .orElseGet(this::unreplicatedNote);
+        String unsharded = newUnshardedNode(after)
+                .map(id -> " All unsharded keys move to " + Headline.shortId(Node.of(id)) + ".")
+                .orElse("");
+        return withStoreNote(moveCommand(options, after), (note + unsharded).strip(), false);
+    }
+
+    private String moveCommand(String options, Topology after) {
+        return view.target().commandLine("move")
+                + options
+                + newUnshardedNode(after)
+                        .map(id -> option("unsharded-node", id))
+                        .orElse("");
+    }
+
+    private Optional<String> newUnshardedNode(Topology after) {
+        return after.sharding()
+                .filter(sharding -> !before.sharding().equals(Optional.of(sharding)))
+                .map(Sharding::unshardedNode);
     }
 
     /** Formats an option for a shell, with a leading space. */
@@ -99,12 +121,13 @@ public final class ChangeAdvisor {
         return " --" + name + (value.startsWith("-") ? "=" : " ") + Formatting.shellQuote(value);
     }
 
-    private Proposal withStoreNote(String command, String note) {
+    private Proposal withStoreNote(String command, String note, boolean abandonsKeys) {
         return new Proposal(
                 command,
                 view.canUseStore() || view.clusterAway()
                         ? note
-                        : ("This needs the topology store, which this router cannot use now. " + note).strip());
+                        : ("This needs the topology store, which this router cannot use now. " + note).strip(),
+                abandonsKeys);
     }
 
     private String unreplicatedNote() {
@@ -146,7 +169,9 @@ public final class ChangeAdvisor {
                     + Formatting.copies(members.size()) + ".";
         }
         if (!skipped.isEmpty()) {
-            return "The move skips " + skippedIds + ", which will need a full resync.";
+            return "The move skips " + skippedIds
+                    + ", which will need a full resync. Until then, keys have fewer copies than"
+                    + " configured, possibly only one.";
         }
         return down.isEmpty() ? "" : describeDown() + ". The missing copies are rebuilt from replicas.";
     }

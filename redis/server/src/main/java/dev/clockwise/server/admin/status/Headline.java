@@ -65,7 +65,7 @@ public record Headline(
                         Stream.of(
                                         moveHeadline(fleet, commands),
                                         UnservedKeysHeadline.of(fleet, commands),
-                                        rejectionHeadline(fleet, commands),
+                                        rejectionHeadline(fleet),
                                         suspectNodeHeadline(fleet),
                                         errorRateHeadline(fleet),
                                         hotKeyHeadline(fleet))
@@ -163,7 +163,7 @@ public record Headline(
                 fleet.lacksMover() ? commands.cancelMove() : ""));
     }
 
-    private static Optional<Headline> rejectionHeadline(FleetSnapshot fleet, SuggestedCommands commands) {
+    private static Optional<Headline> rejectionHeadline(FleetSnapshot fleet) {
         return fleet.cluster().recentRejections().stream()
                 .filter(series -> series.reason().isWarning())
                 .findFirst()
@@ -175,8 +175,7 @@ public record Headline(
                                 + first.reason().label() + "). This warning ends " + RejectionMeter.WINDOW.toMinutes()
                                 + " minutes after the last rejection.",
                         null,
-                        commands.unshard(fleet.cluster().rejectionHistory().stream()
-                                .flatMap(entry -> entry.prefixesToUnshard().stream()))));
+                        ""));
     }
 
     private static Optional<Headline> suspectNodeHeadline(FleetSnapshot fleet) {

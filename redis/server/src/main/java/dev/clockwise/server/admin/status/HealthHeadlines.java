@@ -452,7 +452,7 @@ public final class HealthHeadlines {
                 failing ? Level.FAILING : Level.WARNING,
                 kind,
                 failing && worst.equals(health.problems().get(0)) ? title + " " + describeImpact() : title,
-                describeAddresses(affectedNodes()) + text,
+                describeAddresses(worst.cause() == HealthCause.CLUSTER_DOWN ? downNodes() : affectedNodes()) + text,
                 since,
                 command);
     }
@@ -481,6 +481,11 @@ public final class HealthHeadlines {
         return reports.stream().map(report -> report.problem().node().id()).collect(Collectors.toSet());
     }
 
+    /** The members that report a cluster as down are running, so the operator needs the others. */
+    private Stream<NodeView> downNodes() {
+        return view.nodes().stream().filter(node -> node.state() == RouterView.State.DOWN);
+    }
+
     private Stream<NodeView> affectedNodes() {
         Set<String> ids = affectedIds();
         return view.nodes().stream().filter(node -> ids.contains(node.id()));
@@ -490,8 +495,9 @@ public final class HealthHeadlines {
         return Headline.describeNodes(worst.node(), affectedIds().size(), singular, plural);
     }
 
-    private static String describeAddresses(Stream<NodeView> nodes) {
-        return Headline.describeAddresses(nodes.map(node -> Node.of(node.id()).withAddress(node.address()))
+    private String describeAddresses(Stream<NodeView> nodes) {
+        return Headline.describeAddresses(nodes.map(node -> Node.of(node.id())
+                        .withAddress(worst.isNodeFault() && node.primary() != null ? node.primary() : node.address()))
                 .toList());
     }
 

@@ -61,6 +61,7 @@ public record RouterView(
      * One node, as the router sees it.
      *
      * @param address the address without credentials, or the id if the node has none
+     * @param primary the host and port of a Sentinel node's primary, or null
      * @param waitingForStore whether the server answers, but is not used until the topology store can be read
      * @param selectRefused whether the server refuses one of the topology's databases
      * @param sync the replication state, or null without replication
@@ -68,6 +69,7 @@ public record RouterView(
     public record NodeView(
             String id,
             String address,
+            @Nullable String primary,
             State state,
             boolean connectionRefused,
             boolean waitingForStore,
@@ -75,6 +77,10 @@ public record RouterView(
             @Nullable IdentityMismatch mismatch,
             @Nullable String sync,
             double share) {
+
+        boolean hasSentinels() {
+            return address.matches("(?i)rediss?-sentinel://.*");
+        }
 
         boolean isUp() {
             return state == State.UP || state == State.DRAINED;
@@ -115,6 +121,7 @@ public record RouterView(
                 row.node().id(),
                 Objects.requireNonNullElse(
                         RedactedAddress.of(row.node()), row.node().id()),
+                fleet.cluster().monitor().primaryOf(row.node()),
                 State.parse(fleet.stateOf(row)),
                 fleet.isConnectionRefused(row),
                 fleet.isWaitingForStore(row),

@@ -117,6 +117,7 @@ public final class RouterViewParser {
         return new NodeView(
                 id,
                 textOr(node, "address", id),
+                textOrNull(node, "primary"),
                 RouterView.State.parse(text(node, "state")),
                 refused,
                 waitingForStore,

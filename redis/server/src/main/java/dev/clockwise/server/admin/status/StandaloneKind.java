@@ -80,7 +80,7 @@ final class StandaloneKind implements FleetKind {
 
     @Override
     public Optional<Advice> failoverAdvice(List<NodeView> down, String restartRemedy, SuggestedCommands commands) {
-        if (down.stream().noneMatch(node -> node.address().matches("(?i)rediss?-sentinel://.*"))) {
+        if (down.stream().noneMatch(NodeView::hasSentinels)) {
             return Optional.empty();
         }
         return Optional.of(new Advice(

@@ -52,6 +52,22 @@ class RouterViewParserTest {
         assertThat(adviceFor("", "wrong-server", detail)).contains(advice);
     }
 
+    @Test
+    void clusterOutageGivesTheAddressOfTheStoppedServer() {
+        RouterView view = parse("""
+                {"backend": "cluster", "version": 1, "storeAway": null, "routers": [], "move": null,
+                 "nodes": [{"id": "a", "address": "redis://live:1", "state": "refusing", "share": 0.5},
+                           {"id": "b", "address": "redis://dead:1", "state": "down", "share": 0.5}],
+                 "health": {"method": "exact", "problems": [
+                   {"cause": "cluster-down", "node": "a", "detail": "x", "unreadableShare": 1, "unwritableShare": 1}]}}
+                """);
+        assertThat(HealthHeadlines.of(new SuggestedCommands(List.of(view), true), Map.of())
+                        .get(0)
+                        .text())
+                .contains("dead:1")
+                .doesNotContain("live:1");
+    }
+
     /** Adds the field to both the fleet and its node. */
     private static String adviceFor(String field, String cause, String detail) {
         RouterView view = parse("""
