@@ -3,7 +3,7 @@ package dev.clockwise.inspect;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
-import dev.clockwise.inspect.client.RouterView;
+import dev.clockwise.inspect.client.RouterInspector;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.resharding.ClusterReference;
@@ -66,7 +66,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
     private long ticks;
     private boolean requestsHeld;
     private @Nullable Boolean canPublish;
-    private final RouterView router;
+    private final RouterInspector router;
     private final long rerouteTtlMillis;
     private final boolean sendsHeartbeats;
     private final Map<Node, Announcement> announcements = new HashMap<>();
@@ -88,7 +88,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
     }
 
     PresenceAnnouncer(Fleet fleet, Duration rerouteTtl, Consumer<String> log) {
-        router = new RouterView(fleet);
+        router = new RouterInspector(fleet);
         mismatchDetector = new TopologyMismatchDetector(router.name(), log);
         rerouteTtlMillis = router.reroutes() ? rerouteTtl.toMillis() : 0;
         latest = router.revision();

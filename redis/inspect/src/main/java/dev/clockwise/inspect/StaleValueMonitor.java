@@ -4,7 +4,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.inspect.client.RouterView;
+import dev.clockwise.inspect.client.RouterInspector;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
@@ -26,7 +26,7 @@ public final class StaleValueMonitor {
     /** The maximum time for which the scan may delay a topology change. */
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(1);
 
-    private final RouterView router;
+    private final RouterInspector router;
 
     /** The scan for the topology that is about to be adopted. Confined to the event loop. */
     private @Nullable PendingScan pending;
@@ -35,13 +35,13 @@ public final class StaleValueMonitor {
 
     private record PendingScan(long version, CompletableFuture<StaleValues> scan) {}
 
-    private StaleValueMonitor(RouterView router) {
+    private StaleValueMonitor(RouterInspector router) {
         this.router = router;
     }
 
     /** Starts monitoring a fleet until it is closed. */
     public static StaleValueMonitor start(Fleet fleet) {
-        StaleValueMonitor monitor = new StaleValueMonitor(new RouterView(fleet));
+        StaleValueMonitor monitor = new StaleValueMonitor(new RouterInspector(fleet));
         monitor.router.watch(monitor::prepare, monitor::onTopologyAdopted);
         return monitor;
     }

@@ -69,12 +69,12 @@ public final class PrefixAnalysis {
     /** Adds a stored key with its Redis type, and the memory of all keys that it represents. */
     public void addKey(int database, byte[] name, String type, double bytes) {
         String key = new String(name, ISO_8859_1);
-        Evidence evidence = root.add(key, database).own;
+        KeyGroupStats evidence = root.add(key, database).own;
         evidence.bytes += bytes;
         addType(evidence, type, () -> KeyNames.redact(key));
     }
 
-    private static void addType(Evidence evidence, String type, Supplier<String> example) {
+    private static void addType(KeyGroupStats evidence, String type, Supplier<String> example) {
         evidence.hasCollections |= !type.equals("string");
         if (type.equals("list") || type.equals("stream")) {
             evidence.keepTogether(QUEUE, example);
@@ -109,7 +109,7 @@ public final class PrefixAnalysis {
         for (String key : operation.keys()) {
             PrefixTree node = root.add(key, operation.database());
             first = first == null ? node : first;
-            Evidence evidence = node.own;
+            KeyGroupStats evidence = node.own;
             Supplier<String> example = () -> operation.example(key);
             if (reason != null) {
                 evidence.keepTogether(reason, example);
@@ -203,7 +203,7 @@ public final class PrefixAnalysis {
 
     private List<Row> rowsOf(PrefixTree node) {
         List<Row> rows = new ArrayList<>();
-        Evidence rest = new Evidence();
+        KeyGroupStats rest = new KeyGroupStats();
         rest.add(node.own);
         for (PrefixTree child : node.children.values()) {
             if (node.isGroup(child)) {
@@ -212,7 +212,7 @@ public final class PrefixAnalysis {
                 rest.add(child.total());
             }
         }
-        Evidence total = node.total();
+        KeyGroupStats total = node.total();
         String untypedBatch = total.untypedBatch;
         if (untypedBatch != null && total.hasCollections) {
             total.keepTogether("transaction", () -> untypedBatch);
@@ -239,12 +239,12 @@ public final class PrefixAnalysis {
     }
 
     /** Describes the keys under a prefix that lack evidence. A sample is expected to miss a small group of strings. */
-    private static Optional<String> findIdleKeys(PrefixTree node, Evidence total, Evidence rest) {
+    private static Optional<String> findIdleKeys(PrefixTree node, KeyGroupStats total, KeyGroupStats rest) {
         if (rest.commands == 0 && node.isFollowedByIds()) {
             return Optional.of(node.prefix + "…");
         }
         for (PrefixTree child : node.children.values()) {
-            Evidence group = child.total();
+            KeyGroupStats group = child.total();
             if (node.isGroup(child)
                     && group.commands == 0
                     && (group.hasCollections || group.bytes > MAX_IDLE_SHARE * total.bytes)) {
@@ -254,8 +254,8 @@ public final class PrefixAnalysis {
         return total.findIdleKeys();
     }
 
-    private static Row row(PrefixTree node, Evidence evidence, boolean sharded, String reason) {
-        Evidence.Obstacle obstacle = evidence.obstacle;
+    private static Row row(PrefixTree node, KeyGroupStats evidence, boolean sharded, String reason) {
+        KeyGroupStats.Obstacle obstacle = evidence.obstacle;
         return new Row(
                 node.prefix,
                 evidence.databases.stream().boxed().toList(),

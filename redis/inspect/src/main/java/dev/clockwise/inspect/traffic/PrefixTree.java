@@ -35,7 +35,7 @@ final class PrefixTree {
     private static final int WORD_SHAPE = 0;
 
     final String prefix;
-    final Evidence own = new Evidence();
+    final KeyGroupStats own = new KeyGroupStats();
     final Map<String, PrefixTree> children = new LinkedHashMap<>();
 
     /** Equal for siblings that look alike: all words, or the ids with the same kind of start and the same separator. */
@@ -124,8 +124,8 @@ final class PrefixTree {
     }
 
     /** Returns the evidence of the subtree. */
-    Evidence total() {
-        Evidence total = new Evidence();
+    KeyGroupStats total() {
+        KeyGroupStats total = new KeyGroupStats();
         total.add(own);
         children.values().forEach(child -> total.add(child.total()));
         return total;

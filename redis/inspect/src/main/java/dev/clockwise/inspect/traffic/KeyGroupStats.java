@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What is known about a group of keys. Not thread-safe. */
-final class Evidence {
+final class KeyGroupStats {
 
     final BitSet databases = new BitSet();
     final BitSet databasesWithCommands = new BitSet();
@@ -30,7 +30,7 @@ final class Evidence {
     /** Why keys must stay together. */
     record Obstacle(String reason, String example) {}
 
-    void add(Evidence other) {
+    void add(KeyGroupStats other) {
         databases.or(other.databases);
         databasesWithCommands.or(other.databasesWithCommands);
         hasCollectionCommands |= other.hasCollectionCommands;

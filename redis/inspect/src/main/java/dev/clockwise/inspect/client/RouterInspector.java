@@ -17,12 +17,12 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** A read-only view of a router in this process: its current topology and its nodes. Thread-safe. */
-public final class RouterView {
+public final class RouterInspector {
     private final Fleet fleet;
     private final FleetLoop loop;
     private final NodeClientFactory clientFactory;
 
-    public RouterView(Fleet fleet) {
+    public RouterInspector(Fleet fleet) {
         this.fleet = fleet;
         this.loop = fleet.controlLoop();
         this.clientFactory = new NodeClientFactory(
