@@ -1,7 +1,6 @@
 package dev.clockwise.router.node;
 
 import dev.clockwise.router.error.ErrorReply;
-import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.io.ServerText;
 import dev.clockwise.wire.reply.ClientEntry;
@@ -84,7 +83,7 @@ public interface NodeClient {
         }
 
         /** Returns the failure of a command without a reply. The reason is null unless its connection failed. */
-        public static CommandFailure unanswered(RouterError error, @Nullable DisconnectReason reason) {
+        public static CommandFailure unanswered(ErrorReply error, @Nullable DisconnectReason reason) {
             return new CommandFailure(error, false, reason);
         }
 
