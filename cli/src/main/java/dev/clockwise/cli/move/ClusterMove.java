@@ -20,7 +20,7 @@ import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.cluster.ClusterAddress;
-import dev.clockwise.server.RouterSources;
+import dev.clockwise.server.document.StateDirectory;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
@@ -92,7 +92,7 @@ final class ClusterMove {
         WeightChange change = options.isReverse() ? null : options.clusterChange();
         String uri = location.withSecrets();
         return ClusterClient.withCluster(uri, settings.credentials()::applyTo, cluster -> {
-            SlotMovePlanner planner = new SlotMovePlanner(cluster, uri, RouterSources.stateDirectory(), uriPublisher);
+            SlotMovePlanner planner = new SlotMovePlanner(cluster, uri, StateDirectory.path(), uriPublisher);
             if (options.isCancel()) {
                 ClusterMover mover = planner.cancel(settings.force(), output);
                 return run(mover, () -> {}, planner.lastGoal().isPresent(), ClusterMover.Status.CANCELLED);

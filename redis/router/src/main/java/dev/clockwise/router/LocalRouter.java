@@ -19,6 +19,8 @@ import dev.clockwise.router.monitor.HealthMonitor;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.spool.Spool;
+import dev.clockwise.router.spool.SpoolOptions;
 import dev.clockwise.router.transport.EventLoops;
 import dev.clockwise.router.transport.NettyVersion;
 import dev.clockwise.topology.TopologySource;
@@ -34,6 +36,7 @@ import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -55,12 +58,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Like {@code clockwise up}, the router follows topology changes and takes part in resharding. Its URI contains a
  * random password, which keeps other users of the machine from using the port. The router runs one thread and does not
- * limit the number of clients. Thread-safe.
+ * limit the number of clients. Replies that do not fit in memory wait in an encrypted file in {@code java.io.tmpdir}.
+ * Thread-safe.
  */
 public final class LocalRouter implements AutoCloseable {
 
     /**
-     * Compatibility options that some frameworks need. Each option corresponds to a field of the server document (the
+     * Options that some applications and frameworks need. Each option corresponds to a field of the server document (the
      * configuration file of the router).
      */
     public enum Option {
@@ -78,7 +82,13 @@ public final class LocalRouter implements AutoCloseable {
         EXACT_SUBSCRIBERS,
 
         /** {@code mget: partial}: MGET returns an error in place of each value of a failed node, instead of one error. */
-        PARTIAL_MGET
+        PARTIAL_MGET,
+
+        /**
+         * {@code spool: off}: writes no replies to a temporary file. A client whose replies do not fit in memory is
+         * disconnected instead.
+         */
+        NO_SPOOL
     }
 
     private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
@@ -110,7 +120,10 @@ public final class LocalRouter implements AutoCloseable {
                         Set.of()),
                 List.of());
         ownedSource = ownsSource ? source : null;
-        loops = EventLoops.start("clockwise-local", 1, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
+        Spool spool = options.contains(Option.NO_SPOOL)
+                ? Spool.OFF
+                : Spool.open(SpoolOptions.of(Path.of(System.getProperty("java.io.tmpdir"))));
+        loops = EventLoops.start("clockwise-local", 1, DescriptorBudget.unlimited(), MemoryBudget.PROCESS, spool);
         RedisRouter startedRouter = null;
         try {
             startedRouter = new RedisRouter(source, loops, fleetOptions, FailurePolicy.STAND_IN_LIFE);

@@ -29,6 +29,7 @@ class ArchitectureTest extends ModuleArchitecture {
                 List.of(
                         "dev.clockwise.router.health",
                         "dev.clockwise.router.error",
+                        "dev.clockwise.router.spool",
                         "dev.clockwise.router.io",
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.connection",
@@ -78,6 +79,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.math",
                         "java.net",
                         "java.nio",
+                        "java.nio.channels",
                         "java.nio.channels.spi",
                         "java.nio.charset",
                         "java.nio.file",
@@ -89,6 +91,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.util.random",
                         "java.util.regex",
                         "java.util.stream",
+                        "javax.crypto..",
                         "javax.net.ssl",
                         "org.jspecify.annotations",
                         "org.slf4j"));

@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
 public final class OpenFileLimits {
 
     /**
-     * Descriptors reserved for topology files, certificates, listening sockets, the tutorial's Redis server, and
+     * Descriptors reserved for topology files, certificates, the spool, listening sockets, the tutorial's Redis server, and
      * accepting a client in order to reject it.
      */
     private static final int RESERVED_DESCRIPTORS = 24;

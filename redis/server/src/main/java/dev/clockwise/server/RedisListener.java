@@ -12,6 +12,9 @@ import dev.clockwise.router.hot.KeySampleSink;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.redis.RedisRouter;
+import dev.clockwise.router.spool.Spool;
+import dev.clockwise.router.spool.SpoolOptions;
+import dev.clockwise.server.document.StateDirectory;
 import dev.clockwise.server.front.ClientAcceptor;
 import dev.clockwise.server.front.ClientFilter;
 import dev.clockwise.server.front.RejectionCounters;
@@ -118,13 +121,13 @@ public final class RedisListener implements AutoCloseable {
     }
 
     /**
-     * Starts a listener for a topology. The port is bound when this method returns.
+     * Starts a listener for a topology, with the default spool. The port is bound when this method returns.
      *
      * @throws IOException if the address cannot be bound
      * @throws IllegalArgumentException if a node has no address
      */
     public static RedisListener start(TopologySource source, RedisListenerOptions options) throws IOException {
-        ServerThreads threads = ServerThreads.start(options.threads());
+        ServerThreads threads = ServerThreads.start(options.threads(), SpoolOptions.of(StateDirectory.path()));
         try {
             return start(threads, true, source, options);
         } catch (IOException | RuntimeException e) {
@@ -234,6 +237,11 @@ public final class RedisListener implements AutoCloseable {
     /** Returns the connected clients. */
     public ClientRegistry clients() {
         return router.clients();
+    }
+
+    /** Returns the spool, which all listeners of a server share. */
+    public Spool spool() {
+        return threads.loops().spool();
     }
 
     /** Returns whether the listener has stopped accepting clients. */

@@ -55,7 +55,7 @@ public final class RouterServer implements AutoCloseable {
      */
     public static RouterServer start(ServerDocument document, Function<String, TopologySource> sourceOpener)
             throws IOException {
-        RouterServer server = new RouterServer(ServerThreads.start(document.threads()));
+        RouterServer server = new RouterServer(ServerThreads.start(document.threads(), document.spool()));
         try {
             for (ClusterSettings settings : document.clusters()) {
                 NodeOptions nodes = nodeOptions(settings);

@@ -1,9 +1,9 @@
 package dev.clockwise.server;
 
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.server.document.StateDirectory;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
-import java.nio.file.Path;
 
 /** Opens topology sources for routers. The topology from a remote store is also cached in a local file. */
 public final class RouterSources {
@@ -15,14 +15,6 @@ public final class RouterSources {
         StoreSource.Builder builder = StoreSource.builder(Stores.open(location));
         return Stores.isFile(location)
                 ? builder
-                : builder.localCopyIn(stateDirectory()).check(Fleet::requireServable);
-    }
-
-    /** Returns the directory for local state, which {@code CLOCKWISE_STATE} overrides. */
-    public static Path stateDirectory() {
-        String configured = System.getenv().getOrDefault("CLOCKWISE_STATE", "");
-        return configured.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".local", "state", "clockwise")
-                : Path.of(configured);
+                : builder.localCopyIn(StateDirectory.path()).check(Fleet::requireServable);
     }
 }

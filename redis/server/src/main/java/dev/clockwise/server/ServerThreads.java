@@ -1,6 +1,8 @@
 package dev.clockwise.server;
 
 import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.spool.Spool;
+import dev.clockwise.router.spool.SpoolOptions;
 import dev.clockwise.router.transport.EventLoops;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
@@ -10,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads shared by all listeners of a server. Thread-safe.
@@ -22,8 +25,8 @@ record ServerThreads(EventLoops loops, ExecutorService passwordExecutor) impleme
     private static final long POLL_MILLIS = 10;
     private static final int MAX_QUEUED_PASSWORDS = 1024;
 
-    /** Starts the given number of event loops and the supporting executors. */
-    static ServerThreads start(int loops) {
+    /** Starts the given number of event loops and the supporting executors. Null options turn the spool off. */
+    static ServerThreads start(int loops, @Nullable SpoolOptions spool) {
         int passwordThreads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
         ThreadPoolExecutor passwordExecutor = new ThreadPoolExecutor(
                 passwordThreads,
@@ -34,7 +37,12 @@ record ServerThreads(EventLoops loops, ExecutorService passwordExecutor) impleme
                 new DefaultThreadFactory("clockwise-password", true));
         passwordExecutor.allowCoreThreadTimeOut(true);
         return new ServerThreads(
-                EventLoops.start("clockwise", loops, OpenFileLimits.remainingBudget(loops), MemoryBudget.PROCESS),
+                EventLoops.start(
+                        "clockwise",
+                        loops,
+                        OpenFileLimits.remainingBudget(loops),
+                        MemoryBudget.PROCESS,
+                        Spool.open(spool)),
                 passwordExecutor);
     }
 

@@ -45,7 +45,7 @@ final class FanOut {
                 if (shared && subscriber.session().sink().isZeroCopy()) {
                     copies[index].deliverTo(subscriber);
                 } else {
-                    subscriber.deliver(copies[index].bytes.retainedDuplicate());
+                    subscriber.deliver(copies[index].bytes.retainedDuplicate(), false);
                 }
             }
         } finally {
@@ -65,7 +65,7 @@ final class FanOut {
                         (ClientSession client) -> client.memory().sharedBytes())
                 .reversed());
         for (int i = 0; i < clients.size() && heldBytes > targetBytes; i++) {
-            clients.get(i).evict();
+            clients.get(i).evictor().onOutOfMemory();
         }
     }
 
@@ -90,7 +90,7 @@ final class FanOut {
             }
             laggingClients.add(client);
             client.memory().addSharedBytes(size);
-            subscriber.deliver(bytes.retainedDuplicate());
+            subscriber.deliver(bytes.retainedDuplicate(), true);
             client.sink().whenWritten(() -> {
                 client.memory().addSharedBytes(-size);
                 if (client.memory().sharedBytes() == 0) {

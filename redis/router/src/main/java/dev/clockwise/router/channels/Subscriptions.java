@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Pub/Sub subscriptions of one client. As in Redis by default, a slow subscriber is disconnected when its output
- * buffer exceeds {@value #HARD_LIMIT_BYTES} bytes, or exceeds {@value #SOFT_LIMIT_BYTES} bytes for
+ * buffer, including what is spooled, exceeds {@value #HARD_LIMIT_BYTES} bytes, or exceeds {@value #SOFT_LIMIT_BYTES} bytes for
  * {@value #SOFT_LIMIT_SECONDS} seconds. Confined to the session's event loop.
  */
 public final class Subscriptions {
@@ -194,14 +194,13 @@ public final class Subscriptions {
         };
     }
 
-    /** Writes a message to the client, taking ownership of the buffer. */
-    void deliver(ByteBuf message) {
+    /** Writes a message to the client, taking ownership of the buffer. See {@link ClientSession#writeMessage}. */
+    void deliver(ByteBuf message, boolean shared) {
         if (session.isClosing()) {
             message.release();
             return;
         }
-        session.sink().writeMessage(message);
-        session.memory().update();
+        session.writeMessage(message, shared);
         long pendingBytes = session.sink().pendingBytes();
         if (pendingBytes > HARD_LIMIT_BYTES || isSlow(pendingBytes)) {
             LOG.warn(

@@ -30,7 +30,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     private static final long DEFAULT_MAX_PENDING_BYTES = 64 << 20;
 
     private final Channel channel;
-    private final OutputBuffer output;
+    private final ClientOutput output;
     private final ClientSession session;
     private long maxPendingBytes = DEFAULT_MAX_PENDING_BYTES;
     private boolean receivedData;
@@ -42,8 +42,8 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     /** Creates the handler for a new client. {@code sessionFactory} receives this handler as the reply sink. */
     public ClientChannel(Channel channel, FleetLoop loop, Function<ReplySink, ClientSession> sessionFactory) {
         this.channel = channel;
-        this.output = new OutputBuffer(channel, loop.writeBatcher());
         this.session = sessionFactory.apply(this);
+        this.output = new ClientOutput(new OutputBuffer(channel, loop.writeBatcher()), session);
     }
 
     public ClientSession session() {
@@ -67,7 +67,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             if (lingering || session.isClosed()) {
-                output.whenWritten(this::abort);
+                output.whenDrained(this::abort);
             } else {
                 session.onInputClosed();
             }
@@ -111,6 +111,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
             abort();
         } else if (!outputClosed) {
             outputClosed = true;
+            output.clear();
             channel.eventLoop().execute(session::resume);
         }
     }
@@ -120,16 +121,16 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
         if (outputClosed) {
             reply.release();
         } else {
-            output.add(reply);
+            output.write(reply, false);
         }
     }
 
     @Override
-    public void writeMessage(ByteBuf message) {
-        if (lingering) {
+    public void writeMessage(ByteBuf message, boolean shared) {
+        if (lingering || outputClosed) {
             message.release();
         } else {
-            writeReply(message);
+            output.write(message, shared);
         }
     }
 
@@ -164,7 +165,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public void whenWritten(Runnable callback) {
-        output.whenWritten(callback);
+        output.whenDrained(callback);
     }
 
     @Override
@@ -173,6 +174,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
             session.close(); // the channel may be closed already
         }
         Future<?> unused = channel.close();
+        output.clear(); // with TLS, closing the channel of a stalled client takes seconds
     }
 
     @Override
@@ -196,7 +198,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
             channel.pipeline().addFirst(linger);
             setReading(true);
             lingering = true;
-            output.whenWritten(() -> {
+            output.whenDrained(() -> {
                 session.close();
                 if (channel instanceof DuplexChannel socket && !socket.isInputShutdown()) {
                     linger.shutDownOutput(socket);

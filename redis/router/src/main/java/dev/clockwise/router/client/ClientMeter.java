@@ -45,7 +45,7 @@ public final class ClientMeter {
         return throttles.sum();
     }
 
-    /** Returns the number of clients that were disconnected for lack of memory. */
+    /** Returns the number of clients that were disconnected for lack of memory or spool space. */
     public long evictionCount() {
         return evictions.sum();
     }

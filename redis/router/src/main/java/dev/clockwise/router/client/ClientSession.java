@@ -8,25 +8,20 @@ import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state of one client connection. Parses requests, passes them to a {@link Handler}, and writes the replies in
  * request order. Confined to its event loop.
  */
 public final class ClientSession {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
-
-    private static final long STALL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Executes the requests of one session. */
     public interface Handler {
@@ -68,7 +63,9 @@ public final class ClientSession {
     private final ClientMemory memory;
     private final ReplyQueue replies;
     private final ClientMeter meter;
-    private final ReplyBackpressure backpressure = new ReplyBackpressure(this);
+    private final ReplyBacklog backlog = new ReplyBacklog();
+    private final ClientEvictor evictor = new ClientEvictor(this);
+    private final StallDetector stalls;
     private final FlowControl flow;
     private final Handler handler;
     private RedisProtocol protocol = RedisProtocol.RESP2;
@@ -77,7 +74,6 @@ public final class ClientSession {
     private @Nullable Request deferredRequest;
 
     private boolean serving;
-    private boolean stallPollScheduled;
     private boolean inputClosed;
     private boolean closingWithError;
     private boolean pipelined;
@@ -100,9 +96,9 @@ public final class ClientSession {
         this.id = id;
         this.sink = sink;
         this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
-        this.memory = new ClientMemory(loop, sink, this::requestBytes, this::evict);
-        this.replies = new ReplyQueue(sink, memory);
-
+        this.memory = new ClientMemory(this);
+        this.replies = new ReplyQueue(sink, memory.queued());
+        this.stalls = new StallDetector(loop, sink, this::onStallPoll);
         this.flow = new FlowControl(loop, sink, replies, memory, maxRequestsPerSecond, this::serveRequests);
         this.handler = handlerFactory.apply(this);
     }
@@ -117,7 +113,6 @@ public final class ClientSession {
             flow.onBatchStart();
             handler.onBatchStart();
         }
-        backpressure.onInput();
         requests.add(bytes);
         serveRequests();
     }
@@ -161,23 +156,19 @@ public final class ClientSession {
      * read. A blocked client is read to detect EOF, or its BLPOP could pop an element after it has disconnected.
      */
     private boolean mustReadWhileSuspended() {
-        return (flow.isWaitingForClient() && backpressure.isStalled())
-                || (backpressure.isActive() && requestBytes() < loop.memory().maxValueBytes() / 2)
+        return (flow.isWaitingForClient() && stalls.isStalled())
                 || (isBlocked() && requestBytes() < loop.memory().backlogLimit());
     }
 
-    /** Polls a suspended client, because no event reports that it has stalled or has read part of its replies. */
     private void pollWhileWaitingForClient() {
-        if (!stallPollScheduled && flow.isWaitingForClient()) {
-            stallPollScheduled = true;
-            loop.schedule(STALL_POLL_NANOS, () -> {
-                stallPollScheduled = false;
-                if (!closed) {
-                    backpressure.evictIfIdle();
-                }
-                serveRequests();
-            });
+        if (flow.isWaitingForClient() || !sink.isWritable()) {
+            stalls.schedulePoll();
         }
+    }
+
+    private void onStallPoll() {
+        memory.setStalled(stalls.isStalledForLong());
+        serveRequests();
     }
 
     private boolean serveNext() {
@@ -193,7 +184,6 @@ public final class ClientSession {
             return false;
         }
         if (request.frame().readableBytes() > ReadBuffers.MAX_READ_BYTES) {
-
             memory.update(); // from now on, the request is charged to the node connection
         }
         if (handler.serve(request)) {
@@ -208,7 +198,7 @@ public final class ClientSession {
         return closing || closed || flow.isSuspended();
     }
 
-    private long requestBytes() {
+    long requestBytes() {
         return closed
                 ? 0
                 : requests.bytes()
@@ -216,13 +206,9 @@ public final class ClientSession {
                         + (deferredRequest == null ? 0 : ReadBuffers.retainedBytes(deferredRequest.frame()));
     }
 
-    /**
-     * Reserves the next position in the reply queue.
-     *
-     * @param returnsData whether the size of the reply depends on stored data
-     */
-    public PendingReply reserveReply(@Nullable String command, boolean returnsData) {
-        PendingReply pending = new PendingReply(this, command, returnsData);
+    /** Reserves the next position in the reply queue. */
+    public PendingReply reserveReply(@Nullable String command) {
+        PendingReply pending = new PendingReply(this, command);
         pipelined = pipelined || unanswered() > 0;
         replies.add(pending);
         return pending;
@@ -235,7 +221,6 @@ public final class ClientSession {
 
     /** Sends a call for this client, and suspends the client while the node connection is not writable. */
     public void send(NodeConnection connection, Call call) {
-        backpressure.onSent(call);
         connection.send(call);
         flow.onSent(connection);
     }
@@ -245,38 +230,38 @@ public final class ClientSession {
         flow.suspendUntilReplied();
     }
 
-    void onGateAdded(PendingReply pending) {
-        replies.onGateAdded(pending);
-    }
-
     /** Returns whether a reply can be written as soon as it arrives. */
     boolean isDeliverable(PendingReply pending) {
         return replies.isNext(pending) && sink.isWritable();
     }
 
     /**
-     * Returns whether a node connection must wait before it reads {@code incomingBytes} more of the reply to a call.
+     * Takes ownership of a reply that has arrived. Returns the reply, its spooled copy, or an error if it is too large.
+     * Returns null if the reply was dropped, because its request was postponed or the client was disconnected.
      */
-    boolean mustDelayReply(PendingReply pending, Call call, long incomingBytes) {
-        return !pending.isDropped()
-                && memory.exceedsUnreadLimit(incomingBytes)
-                && !tryPostpone(pending, incomingBytes)
-                && backpressure.mustDelay(call, incomingBytes);
-    }
-
-    /** Returns a reply that has arrived, an error if it does not fit in memory, or null if it was dropped. */
     @Nullable
     ByteBuf admitReply(PendingReply pending, ByteBuf reply) {
         int bytes = reply.readableBytes();
-        if (pending.isDropped() || (memory.exceedsUnreadLimit(bytes) && tryPostpone(pending, bytes))) {
+        boolean isLost = RouterError.REPLY_NOT_STORED.equals(RouterError.in(reply));
+        if (pending.isDropped() || ((isLost || memory.exceedsUnreadLimit(bytes)) && tryPostpone(pending, bytes))) {
             reply.release();
             return null;
         }
-        if (memory.tryReserveReply(bytes)) {
-            return reply;
+        ByteBuf admitted = null;
+        if (isLost) {
+            reply.release();
+        } else if (bytes < MemoryBudget.GRANULARITY_BYTES) {
+            admitted = reply;
+        } else if (bytes > loop.memory().maxReplyBytes()) {
+            reply.release();
+            admitted = loop.memory().replyTooLargeError().encode();
+        } else {
+            admitted = memory.store(reply, !isDeliverable(pending));
         }
-        reply.release();
-        return loop.memory().replyTooLargeError().encode();
+        if (admitted == null) {
+            evictor.onReplyNotStored();
+        }
+        return admitted;
     }
 
     /** If a request and all later ones are reads, drops their replies and queues them for execution again. */
@@ -316,8 +301,14 @@ public final class ClientSession {
     private void onRepliesCompleted() {
         memory.update();
         flow.onProgress();
-        backpressure.onRepliesCompleted();
         handler.onRepliesCompleted();
+        pollWhileWaitingForClient();
+    }
+
+    /** Writes a Pub/Sub message, taking ownership of the buffer. See {@link ReplySink#writeMessage}. */
+    public void writeMessage(ByteBuf message, boolean shared) {
+        sink.writeMessage(message, shared);
+        memory.update();
         pollWhileWaitingForClient();
     }
 
@@ -329,43 +320,9 @@ public final class ClientSession {
     /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */
     public boolean reserveOrEvict(long bytes) {
         if (!memory.tryReserve(bytes)) {
-            evict();
+            evictor.onOutOfMemory();
         }
         return !closed;
-    }
-
-    /**
-     * Disconnects a client that uses too much memory. Sends it an error first, unless most of that memory is replies it
-     * has not read.
-     */
-    public void evict() {
-        evict("is using " + (memory.heldBytes() + memory.sharedBytes()) + " bytes");
-    }
-
-    void evict(String cause) {
-        long usedBytes = memory.heldBytes() + memory.sharedBytes();
-        String reason = cause + ", and the router is out of buffer memory (the limits are "
-                + loop.memory().accountLimit() + " per client and "
-                + loop.memory().totalLimit() + " in total)";
-        LOG.warn(
-                "disconnecting client {} at {}: it {}; use shorter pipelines, or raise -Xmx",
-                id,
-                sink.remoteAddress(),
-                reason);
-        boolean sendError = !closed && sink.pendingBytes() <= usedBytes / 2;
-        meter.evictions.add(closed ? 0 : 1);
-        meter.recordLostReplies(this, inFlight() + (sendError ? 0 : sink.pendingReplies()), "it was disconnected");
-        ErrorPrefix prefix = inFlight() == 0 ? ErrorPrefix.OVERLOADED : ErrorPrefix.OUTCOMEUNKNOWN;
-        close();
-        if (sendError) {
-            RouterError error = prefix.error(Reason.LIMIT, "this client " + reason + ": closing the connection")
-                    .withRemedy("use shorter pipelines, or raise -Xmx");
-            meter.recordRejection(this, error);
-            sink.writeReply(error.encode());
-            sink.close();
-        } else {
-            sink.abort();
-        }
     }
 
     /** Resumes serving after the client's socket has become writable again. */
@@ -408,7 +365,7 @@ public final class ClientSession {
 
         String redacted = requests.isLoggedIn() ? "Protocol error: …" : "Protocol error before login";
         closingWithError = true;
-        reserveReply(null, false).completeWithError(isLimit ? error : error.redactedAs(redacted));
+        reserveReply(null).completeWithError(isLimit ? error : error.redactedAs(redacted));
         closeGracefully();
     }
 
@@ -437,7 +394,6 @@ public final class ClientSession {
         }
         requests.close();
         replies.clear();
-        backpressure.onRepliesCompleted();
         memory.update();
     }
 
@@ -521,6 +477,19 @@ public final class ClientSession {
 
     public boolean isClosed() {
         return closed;
+    }
+
+    ReplyQueue replies() {
+        return replies;
+    }
+
+    /** Returns the queue in which the sink keeps the output that it cannot write yet. */
+    public ReplyBacklog backlog() {
+        return backlog;
+    }
+
+    public ClientEvictor evictor() {
+        return evictor;
     }
 
     public ClientMemory memory() {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The window is full at {@value #MAX_IN_FLIGHT} requests, or when the unread replies and those that are still due
  * reach the {@linkplain ClientMemory#unreadLimit client's limit}. The replies that are due count at the average size
- * of this client's recent replies. {@link ClientSession#mustDelayReply} handles replies that turn out to be larger.
+ * of this client's recent replies. Spooled replies count as unread. {@link ClientSession#admitReply} handles replies
+ * that turn out to be larger.
  */
 final class FlowControl {
     private static final int MAX_IN_FLIGHT = 1024;
@@ -29,7 +30,6 @@ final class FlowControl {
     private final ReplySink sink;
     private final ReplyQueue replies;
     private final Runnable onResume;
-    private final long largestKeyBytes;
     private final ClientMemory memory;
     private final @Nullable ClientRateLimiter rateLimiter;
     private long averageReplyBytes;
@@ -59,7 +59,6 @@ final class FlowControl {
         this.replies = replies;
         this.memory = memory;
         this.onResume = onResume;
-        this.largestKeyBytes = loop.options().replication().largestKey();
         this.rateLimiter =
                 maxRequestsPerSecond == 0 ? null : new ClientRateLimiter(maxRequestsPerSecond, loop.nanoTime());
     }
@@ -79,9 +78,7 @@ final class FlowControl {
         windowFull = (replies.size() > 0 || !sink.isWritable())
                 && (replies.size() >= MAX_IN_FLIGHT
                         || dueBytes >= MAX_DUE_BYTES
-                        || memory.exceedsUnreadLimit(dueBytes)
-                        || replies.withheldCount() * largestKeyBytes
-                                >= loop.memory().withheldLimit());
+                        || memory.exceedsUnreadLimit(dueBytes));
     }
 
     /** Records the size of a node's reply. */

@@ -5,26 +5,33 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.spool.SpooledBuffer;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the replies of several nodes and merges them into one client reply. The parts count toward the client's
- * memory limit until then. Confined to one event loop.
+ * Collects the replies of several nodes and merges them into one client reply. Until then, the parts are held in
+ * memory or in the spool. Confined to one event loop.
  */
 public final class JoinedReply {
+
+    /** The wait before another attempt to merge, while other event loops are freeing memory. */
+    private static final long MEMORY_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final PendingReply pending;
     private final Function<ByteBuf[], ByteBuf> merger;
     private final ByteBuf[] replies;
     private int pendingParts;
     private boolean cancelled;
-    private long bufferedBytes;
     /** The error that replaces the reply if a task passed to {@link #waitFor} has failed. */
     private @Nullable ErrorReply error;
 
@@ -41,6 +48,7 @@ public final class JoinedReply {
         this.merger = merger;
         this.replies = new ByteBuf[count];
         this.pendingParts = count;
+        pending.joined = this;
         pending.whenDropped(this::release);
     }
 
@@ -87,8 +95,7 @@ public final class JoinedReply {
             ByteBuf compacted =
                     ReadBuffers.compact(admitted, session.loop().memory().backlogLimit() / replies.length);
             replies[index] = compacted;
-            bufferedBytes += ReadBuffers.retainedBytes(compacted);
-            session.memory().addBufferedReplyBytes(ReadBuffers.retainedBytes(compacted));
+            session.memory().queued().add(compacted);
             session.memory().update();
         }
         onPartDone();
@@ -105,25 +112,89 @@ public final class JoinedReply {
         return cancelled;
     }
 
+    void spool(ReplySpooler spooler, ReplyUsage usage) {
+        for (int i = 0; i < replies.length; i++) {
+            if (replies[i] != null) {
+                replies[i] = spooler.replace(replies[i], usage);
+            }
+        }
+    }
+
     private void onPartDone() {
-        if (--pendingParts > 0 || pending.isDropped()) {
+        if (--pendingParts == 0) {
+            completeWhenMemoryAllows();
+        }
+    }
+
+    private void completeWhenMemoryAllows() {
+        if (pending.isDropped()) {
             return;
         }
         ClientSession session = pending.session();
-        // Joining copies the parts.
-        long copyBytes = 0;
+        MemoryBudget budget = session.loop().memory();
+        long mergedBytes = 0;
         for (ByteBuf part : replies) {
-            copyBytes += part.readableBytes();
+            mergedBytes += part.readableBytes();
         }
-        ErrorReply replyError = error != null || session.memory().tryReserveReply(copyBytes)
-                ? error
-                : session.loop().memory().replyTooLargeError();
-        releaseReservation();
+        if (error != null) {
+            complete(error::encode);
+        } else if (mergedBytes > budget.maxReplyBytes()) {
+            complete(budget.replyTooLargeError()::encode);
+        } else if (mergedBytes < MemoryBudget.GRANULARITY_BYTES || tryReserve(mergedBytes)) {
+            readBackAndMerge();
+        } else if (session.memory().heldBytes() + spooledBytes() + mergedBytes <= budget.accountLimit()) {
+            session.memory().update();
+            session.loop().schedule(MEMORY_RETRY_NANOS, this::completeWhenMemoryAllows);
+        } else {
+            session.evictor().onOutOfMemory();
+        }
+    }
+
+    /** Reserves memory for the merged reply and for the spooled parts. The other parts stay in memory meanwhile. */
+    private boolean tryReserve(long mergedBytes) {
+        pending.joined = null;
+        boolean reserved = pending.session().memory().tryReserve(spooledBytes() + mergedBytes);
+        pending.joined = this;
+        return reserved;
+    }
+
+    private long spooledBytes() {
+        long bytes = 0;
+        for (ByteBuf part : replies) {
+            bytes += SpooledBuffer.in(part) == null ? 0 : part.readableBytes();
+        }
+        return bytes;
+    }
+
+    private void readBackAndMerge() {
+        ReplyUsage usage = pending.session().memory().queued();
         try {
-            pending.complete(() -> replyError == null ? merge() : replyError.encode());
-        } finally {
-            release();
+            for (int i = 0; i < replies.length; i++) {
+                ByteBuf part = replies[i];
+                if (SpooledBuffer.in(part) != null) {
+                    replies[i] = part.copy();
+                    usage.add(replies[i]);
+                    usage.remove(part);
+                    part.release();
+                }
+            }
+        } catch (UncheckedIOException e) {
+            pending.session().evictor().onSpoolUnreadable(e);
+            return;
         }
+        complete(this::merge);
+    }
+
+    /** Completes the client's reply. The parts are released first, so that they do not count against it. */
+    private void complete(Supplier<ByteBuf> result) {
+        pending.complete(() -> {
+            try {
+                return result.get();
+            } finally {
+                release();
+                pending.session().memory().update();
+            }
+        });
     }
 
     private ByteBuf merge() {
@@ -135,15 +206,10 @@ public final class JoinedReply {
         return merged;
     }
 
-    private void releaseReservation() {
-        pending.session().memory().addBufferedReplyBytes(-bufferedBytes);
-        bufferedBytes = 0;
-    }
-
     private void release() {
-        releaseReservation();
         for (int i = 0; i < replies.length; i++) {
             if (replies[i] != null) {
+                pending.session().memory().queued().remove(replies[i]);
                 replies[i].release();
                 replies[i] = null;
             }

@@ -29,8 +29,9 @@ public final class PendingReply {
      */
     private @Nullable ByteBuf request;
 
-    /** Whether the reply has ever had a gate. */
-    boolean gated;
+    /** The parts of the reply, if it is merged from several. */
+    @Nullable
+    JoinedReply joined;
 
     private @Nullable ReplyGate gate;
     private @Nullable Runnable beforeWrite;
@@ -42,13 +43,9 @@ public final class PendingReply {
     @Nullable
     PendingReply next;
 
-    /** Whether the size of the reply depends on stored data. */
-    final boolean returnsData;
-
-    PendingReply(ClientSession session, @Nullable String command, boolean returnsData) {
+    PendingReply(ClientSession session, @Nullable String command) {
         this.command = command;
         this.session = session;
-        this.returnsData = returnsData;
     }
 
     /**
@@ -101,7 +98,6 @@ public final class PendingReply {
     public ReplyGate addGate() {
         ReplyGate newGate = new ReplyGate(this);
         gate = newGate;
-        session.onGateAdded(this);
         return newGate;
     }
 
@@ -156,6 +152,19 @@ public final class PendingReply {
         removeGate();
         if (!session.isClosed()) {
             complete(error.encode());
+        }
+    }
+
+    /** Offers the reply, or what has arrived of it, to the spooler. */
+    void spool(ReplySpooler spooler, ReplyUsage usage) {
+        if (reply != null) {
+            reply = spooler.replace(reply, usage);
+        }
+        if (gate != null) {
+            gate.spool(spooler, usage);
+        }
+        if (joined != null) {
+            joined.spool(spooler, usage);
         }
     }
 

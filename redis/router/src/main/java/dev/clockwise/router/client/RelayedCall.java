@@ -34,9 +34,4 @@ public class RelayedCall extends Call {
     protected boolean isAbandoned() {
         return pending.isDropped();
     }
-
-    @Override
-    protected final boolean mustDelayReply(Call sent, long incomingBytes) {
-        return pending.session().mustDelayReply(pending, sent, incomingBytes);
-    }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ public final class ReplyGate {
         error = failure;
         ByteBuf reply = take();
         if (reply != null) {
+            updateMemoryIfLarge(reply); // the reply must not count against itself when it is admitted again
             pending.complete(reply);
         }
     }
@@ -34,8 +36,7 @@ public final class ReplyGate {
     @Nullable
     ByteBuf pass(ByteBuf reply) {
         if (!open) {
-            heldReply = ReadBuffers.compact(reply);
-            pending.session().memory().addBufferedReplyBytes(ReadBuffers.retainedBytes(heldReply));
+            hold(reply);
             return null;
         }
         if (error == null) {
@@ -43,6 +44,28 @@ public final class ReplyGate {
         }
         reply.release();
         return error.encode();
+    }
+
+    private void hold(ByteBuf reply) {
+        ClientSession session = pending.session();
+        ByteBuf admitted = session.admitReply(pending, reply);
+        if (admitted != null) {
+            heldReply = ReadBuffers.compact(admitted);
+            session.memory().queued().add(heldReply);
+            updateMemoryIfLarge(heldReply);
+        }
+    }
+
+    private void updateMemoryIfLarge(ByteBuf reply) {
+        if (reply.readableBytes() >= MemoryBudget.GRANULARITY_BYTES) {
+            pending.session().memory().update();
+        }
+    }
+
+    void spool(ReplySpooler spooler, ReplyUsage usage) {
+        if (heldReply != null) {
+            heldReply = spooler.replace(heldReply, usage);
+        }
     }
 
     /** Discards the held reply. */
@@ -57,7 +80,7 @@ public final class ReplyGate {
         ByteBuf reply = heldReply;
         if (reply != null) {
             heldReply = null;
-            pending.session().memory().addBufferedReplyBytes(-ReadBuffers.retainedBytes(reply));
+            pending.session().memory().queued().remove(reply);
         }
         return reply;
     }

@@ -10,17 +10,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyQueue {
     private final ReplySink sink;
-    private final ClientMemory memory;
+    private final ReplyUsage usage;
     private @Nullable PendingReply first;
     private @Nullable PendingReply last;
     private int size;
     private int unanswered;
-    private int gatedCount;
-    private int dataReplyCount;
 
-    ReplyQueue(ReplySink sink, ClientMemory memory) {
+    ReplyQueue(ReplySink sink, ReplyUsage usage) {
         this.sink = sink;
-        this.memory = memory;
+        this.usage = usage;
     }
 
     /** Returns the number of replies that have not been written. */
@@ -37,21 +35,6 @@ final class ReplyQueue {
         return pending == first;
     }
 
-    /**
-     * Returns the number of queued replies with data that may arrive before a {@link ReplyGate} opens. Replication uses the same node
-     * connections, so the router must buffer all of these replies before it can deliver the gated one.
-     */
-    int withheldCount() {
-        return gatedCount > 0 ? dataReplyCount : 0;
-    }
-
-    void onGateAdded(PendingReply pending) {
-        if (!pending.gated && !pending.isDropped()) {
-            pending.gated = true;
-            gatedCount++;
-        }
-    }
-
     void add(PendingReply pending) {
         if (last == null) {
             first = pending;
@@ -60,7 +43,6 @@ final class ReplyQueue {
         }
         last = pending;
         size++;
-        dataReplyCount += pending.returnsData ? 1 : 0;
         unanswered++;
     }
 
@@ -72,31 +54,32 @@ final class ReplyQueue {
         unanswered--;
         if (pending != first) {
             pending.reply = ReadBuffers.compact(reply);
-            memory.addBufferedReplyBytes(ReadBuffers.retainedBytes(pending.reply));
+            usage.add(pending.reply);
             return;
         }
         ByteBuf ready = reply;
         for (PendingReply head = pending; head != null && ready != null; head = first) {
             first = head.next;
             last = first == null ? null : last;
-            onRemoved(head);
+            size--;
             head.releaseRequest();
             sink.writeReply(ready);
             ready = first == null ? null : takeBuffered(first);
         }
     }
 
-    private void onRemoved(PendingReply pending) {
-        size--;
-        dataReplyCount -= pending.returnsData ? 1 : 0;
-        gatedCount -= pending.gated ? 1 : 0;
+    /** Offers the buffers of all queued replies to the spooler. */
+    void spool(ReplySpooler spooler) {
+        for (PendingReply pending = first; pending != null && !spooler.isDone(); pending = pending.next) {
+            pending.spool(spooler, usage);
+        }
     }
 
     private @Nullable ByteBuf takeBuffered(PendingReply pending) {
         ByteBuf reply = pending.reply;
         if (reply != null) {
             pending.reply = null;
-            memory.addBufferedReplyBytes(-ReadBuffers.retainedBytes(reply));
+            usage.remove(reply);
         }
         return reply;
     }
@@ -119,7 +102,7 @@ final class ReplyQueue {
             } else {
                 reply.release();
             }
-            onRemoved(dropped);
+            size--;
             dropped.drop();
         }
     }

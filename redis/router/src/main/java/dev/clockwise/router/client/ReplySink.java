@@ -8,8 +8,12 @@ public interface ReplySink {
     /** Writes the next complete reply, taking ownership of the buffer. */
     void writeReply(ByteBuf reply);
 
-    /** Writes a Pub/Sub message between replies, taking ownership of the buffer. */
-    default void writeMessage(ByteBuf message) {
+    /**
+     * Writes a Pub/Sub message between replies, taking ownership of the buffer.
+     *
+     * @param shared whether the memory of the message is shared with other clients, and charged only once
+     */
+    default void writeMessage(ByteBuf message, boolean shared) {
         message.release();
     }
 
@@ -18,7 +22,7 @@ public interface ReplySink {
         return false;
     }
 
-    /** Returns the approximate number of bytes that have not been written to the client yet. */
+    /** Returns the approximate number of bytes that have not been written yet, including the session's backlog. */
     default long pendingBytes() {
         return 0;
     }

@@ -121,8 +121,7 @@ public final class RedisCommands {
                         || (spec != null && requiresEmptyPipeline(client, backend, spec, routingMode, request)))) {
             return false;
         }
-        PendingReply pending = session.reserveReply(
-                spec == null ? null : spec.name(), spec != null && returnsData(client, spec, routingMode, request));
+        PendingReply pending = session.reserveReply(spec == null ? null : spec.name());
         client.lastGeneration = table.generation();
         RouterError error =
                 spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
@@ -143,13 +142,6 @@ public final class RedisCommands {
         client.scripts().onCommand(command);
         executor.execute(client, command, backend);
         return true;
-    }
-
-    /** Returns whether the size of a reply depends on stored data. */
-    private static boolean returnsData(RedisClient client, CommandSpec spec, RoutingMode routingMode, Request request) {
-        return routingMode == RoutingMode.TRANSACTION
-                ? spec.name().equals("exec") && client.transaction().returnsData()
-                : routingMode != RoutingMode.LOCAL && !spec.hasSmallReply(request);
     }
 
     private static boolean isSmallRead(CommandSpec spec, RoutingMode routingMode, Request request) {

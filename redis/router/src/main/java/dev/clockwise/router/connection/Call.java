@@ -127,17 +127,6 @@ public abstract class Call {
         return false;
     }
 
-    /**
-     * Returns whether the connection must wait before it reads more of this call's reply. May instead abandon the
-     * call, by postponing it or disconnecting its client.
-     *
-     * @param sent this call, or the attempt that was sent for it
-     * @param incomingBytes the further memory that the reply is known to need
-     */
-    protected boolean mustDelayReply(Call sent, long incomingBytes) {
-        return false;
-    }
-
     /** Returns the identity of the client, or null for an internal call. */
     protected @Nullable Object sender() {
         return null;

@@ -64,11 +64,6 @@ public abstract class CallAttempt extends Call {
     }
 
     @Override
-    protected final boolean mustDelayReply(Call sent, long incomingBytes) {
-        return call.mustDelayReply(sent, incomingBytes);
-    }
-
-    @Override
     protected final @Nullable Object sender() {
         return call.sender();
     }

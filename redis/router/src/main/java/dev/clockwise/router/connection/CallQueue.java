@@ -55,7 +55,7 @@ final class CallQueue implements PendingCalls.Listener {
     private final Runnable onExpiry;
     private long reservedBytes;
 
-    /** When the oldest sent call became the oldest, or when reading was last delayed for it. */
+    /** When the oldest sent call became the oldest. */
     private long replyDueSinceNanos;
 
     private @Nullable NodeLink link;
@@ -149,14 +149,14 @@ final class CallQueue implements PendingCalls.Listener {
     }
 
     boolean hasProgressedSince(long nanos) {
-        return link != null && (link.isReadDelayed() || link.lastReadNanos() - nanos > 0);
+        return link != null && link.lastReadNanos() - nanos > 0;
     }
 
     boolean isWritable() {
         if (!serving || isQuiesced() || guard.isWaiting() || transactions().isProbing()) {
             return calls.waitingBytes() < HIGH_WATER_MARK_BYTES && calls.waitingCount() < HIGH_WATER_MARK_CALLS;
         }
-        // A server keeps accepting requests while the router is not reading its replies.
+        // A server keeps accepting requests while its earlier replies are still in transit.
         long unansweredBytes = calls.sentBytes() + calls.unansweredCount() * CALL_OVERHEAD_BYTES;
         return link == null
                 || (link.isWritable() && unansweredBytes < dialer.memory().backlogLimit());
@@ -343,25 +343,10 @@ final class CallQueue implements PendingCalls.Listener {
         resumeSendersIfWritable();
     }
 
-    /** See {@link NodeLink.Listener#mustDelayReading}. A read delay does not count toward the reply timeout. */
-    boolean mustDelayReading(NodeLink from, long incomingBytes) {
+    /** Returns whether the next reply belongs to a read that is no longer needed. */
+    boolean isOldestReadAbandoned() {
         Call oldest = calls.peekSent();
-        if (oldest == null || oldest.maxBlockNanos() > 0) {
-            return false;
-        }
-        if (oldest.mustDelayReply(oldest, incomingBytes)) {
-            replyDueSinceNanos = LoopClock.nanoTime(dialer.loop());
-            if (!exclusive) {
-                name.onReadDelayed(rename -> sendAhead(from, rename));
-            }
-            return true;
-        }
-        if (oldest.isAbandoned()
-                && oldest.isRead()
-                && incomingBytes > dialer.memory().backlogLimit()) {
-            from.dropReply();
-        }
-        return false;
+        return oldest != null && oldest.isRead() && oldest.isAbandoned();
     }
 
     /** Detaches a closed channel. The caller must then call {@link #retryOrFailCalls}. */

@@ -27,11 +27,6 @@ public final class ConnectionName {
     /** The version at which an interrupted handshake was last retried. */
     private long lastRetryVersion = NO_VERSION;
 
-    /** Whether the name tells the mover that some replies are delayed. */
-    private boolean delayed;
-
-    private boolean delayedSinceRename;
-
     /** Creates a name. {@code retryLater} runs if the node answers a rename with BUSY. */
     ConnectionName(String prefix, LongSupplier currentVersion, Runnable retryLater) {
         this.prefix = prefix;
@@ -50,8 +45,7 @@ public final class ConnectionName {
             return prefix;
         }
         sentVersion = version;
-        ClientName name = new ClientName(prefix, version);
-        return delayed ? name.toDelayedString() : name.toString();
+        return new ClientName(prefix, version).toString();
     }
 
     public ConnectionRole role() {
@@ -79,28 +73,6 @@ public final class ConnectionName {
         long previous = lastRetryVersion;
         lastRetryVersion = currentVersion();
         return sentVersion != NO_VERSION && previous < lastRetryVersion;
-    }
-
-    /** Marks the name as delayed, until a rename has been answered without a read delay in between. */
-    void onReadDelayed(Consumer<Call> send) {
-        delayedSinceRename = true;
-        if (!delayed && sentVersion != NO_VERSION) {
-            updateDelayMark(send);
-        }
-    }
-
-    private void updateDelayMark(Consumer<Call> send) {
-        boolean marks = delayedSinceRename;
-        delayed = marks;
-        delayedSinceRename = false;
-        send.accept(new InternalCall(
-                InternalCall.encode("CLIENT", "SETNAME", nameFor(sentVersion)),
-                reply -> {
-                    if (marks) {
-                        updateDelayMark(send);
-                    }
-                },
-                failure -> delayed = false));
     }
 
     /** Returns the CLIENT SETNAME call for a new version. */

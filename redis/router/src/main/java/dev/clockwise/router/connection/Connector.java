@@ -290,8 +290,8 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     @Override
-    public boolean mustDelayReading(NodeLink from, long incomingBytes) {
-        return queue.mustDelayReading(from, incomingBytes);
+    public boolean isReplyAbandoned() {
+        return queue.isOldestReadAbandoned();
     }
 
     @Override

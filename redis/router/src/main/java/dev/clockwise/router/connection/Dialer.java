@@ -129,7 +129,7 @@ public final class Dialer {
      * @param forClient whether the connection counts toward the clients' {@link DescriptorBudget}
      */
     NodeLink dial(NodeAddress address, RedisProtocol protocol, NodeLink.Listener listener, boolean forClient) {
-        NodeLink link = new NodeLink(listener, writeBatcher, protocol, options.limits(), memory());
+        NodeLink link = new NodeLink(listener, writeBatcher, protocol, options.limits(), memory(), environment.spool());
         // Connect in a later task. Otherwise the new socket could reuse the descriptor of one that was just closed, and
         // receive that socket's pending epoll events.
         PrimaryTracker tracker = tracker(address);

@@ -174,7 +174,7 @@ public final class NodeConnection {
         return calls.hasBlockingCall();
     }
 
-    /** Returns whether the node has sent data since the given time, or the router has delayed reading from it. */
+    /** Returns whether the node has sent data since the given time. */
     public boolean hasProgressedSince(long nanos) {
         return queue.hasProgressedSince(nanos);
     }

@@ -1,5 +1,6 @@
 package dev.clockwise.router.connection;
 
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.OutputBuffer;
@@ -7,13 +8,13 @@ import dev.clockwise.router.io.ServerText;
 import dev.clockwise.router.io.WriteBatcher;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.spool.Spool;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.ReplyReader;
 import dev.clockwise.wire.resp.ScriptReplyGuard;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,7 +23,6 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Netty handler for one channel to a node. Writes calls, and splits incoming data into replies and push messages.
- * Confined to the channel's event loop.
+ * It never stops reading: a reply that does not fit in memory is assembled in the spool. Confined to the channel's event
+ * loop.
  */
 final class NodeLink extends ChannelInboundHandlerAdapter {
 
@@ -54,12 +55,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         /** Called for each push message. The listener takes ownership of the buffer. */
         void onPush(NodeLink link, ByteBuf message);
 
-        /**
-         * Returns whether to leave further input in the socket. Called after each read, and polled during a read delay.
-         *
-         * @param incomingBytes the further memory that the next reply is known to need
-         */
-        default boolean mustDelayReading(NodeLink link, long incomingBytes) {
+        /** Returns whether nobody needs the reply that is arriving. */
+        default boolean isReplyAbandoned() {
             return false;
         }
 
@@ -68,11 +65,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         /** Called at most once, when the channel breaks or cannot be opened. Not called after {@link #close}. */
         void onLost(NodeLink link, DisconnectReason reason);
     }
-
-    /** The number of leading bytes that are kept when a message is dropped, to identify its Pub/Sub channel. */
-    private static final int DROPPED_PREFIX_BYTES = 1 << 10;
-
-    private static final long DELAY_POLL_MILLIS = 1;
 
     private final Listener listener;
     private final WriteBatcher writeBatcher;
@@ -87,25 +79,33 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final MemoryBudget memory;
     private final MemoryBudget.Account account;
 
-    /** The first bytes of the reply that is being dropped for lack of memory; otherwise null. */
-    private byte @Nullable [] droppedPrefix;
+    private final Spool spool;
+
+    /** The frame that is arriving, if it is being spooled or discarded. */
+    private @Nullable PartialReply partial;
 
     private @Nullable LoadedScripts loadedScripts;
     private boolean closed;
-    private boolean delayed;
 
     private long lastReadNanos;
     private long callCount;
 
-    NodeLink(Listener listener, WriteBatcher writeBatcher, RedisProtocol protocol, Limits limits, MemoryBudget memory) {
+    NodeLink(
+            Listener listener,
+            WriteBatcher writeBatcher,
+            RedisProtocol protocol,
+            Limits limits,
+            MemoryBudget memory,
+            Spool spool) {
+        this.spool = spool;
         this.memory = memory;
         this.listener = listener;
         this.writeBatcher = writeBatcher;
         this.protocol = protocol;
         this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
         this.replyGuard = new ScriptReplyGuard(reader);
-        this.account = memory.openAccount(writeBatcher.loop(), this::dropReply);
-
+        this.account = memory.openAccount(
+                writeBatcher.loop(), () -> discardReply(RouterError.REPLY_NOT_STORED), spool, this::trySpoolReply);
         this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
         this.lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
     }
@@ -143,10 +143,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     boolean isWritable() {
         return outgoing == null || outgoing.isWritable();
-    }
-
-    boolean isReadDelayed() {
-        return delayed;
     }
 
     boolean isClosed() {
@@ -198,79 +194,95 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         memory.runPendingEvictions();
         ByteBuf arrived = (ByteBuf) message;
         long growth = ReadBuffers.allocationSize(unread, arrived, targetCapacity());
-        if (growth > 0 && !account.trySetUsage(unread.capacity() + growth)) {
-            dropReply();
+        if (growth > 0 && !tryReserve(unread.capacity() + growth) && !trySpoolReply()) {
+            discardReply(RouterError.REPLY_NOT_STORED);
         }
         unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
         try {
             for (ByteBuf frame = replyGuard.readReply(unread); frame != null; frame = replyGuard.readReply(unread)) {
-                account.setUsage(0); // from now on, the reply is charged to its client
-                if (closed) {
-                    frame.release();
-                } else if (droppedPrefix != null) {
-                    frame.release();
-                    onReplyDropped(droppedPrefix);
-                } else if (reader.isPush()) {
-                    listener.onPush(this, frame);
-                } else {
-                    listener.onReply(this, frame);
-                }
+                clearUsage(); // from now on, the reply is charged to its client
+                onFrame(frame);
             }
         } catch (ProtocolException e) {
             fail(DisconnectReason.of("the server violated the protocol: " + e.getMessage()));
         }
-        unread = ReadBuffers.keepUnread(unread);
-        if (droppedPrefix != null || reader.minFrameBytes() > maxReplyBytes) {
-            dropReply();
+        if (partial != null && !closed) {
+            partial.consume(unread);
         }
-        account.setUsage(unread.capacity());
-        if (!delayed) {
-            updateReadDelay(context);
+        long frameBytes = reader.minFrameBytes() + (partial == null ? 0 : partial.spooledBytes());
+        if (frameBytes > maxReplyBytes || (frameBytes > memory.backlogLimit() && listener.isReplyAbandoned())) {
+            discardReply(memory.replyTooLargeError());
         }
+        updateUsage();
     }
 
-    private void updateReadDelay(ChannelHandlerContext context) {
-        boolean wasDelayed = delayed;
-        delayed = !closed
-                && droppedPrefix == null
-                && listener.mustDelayReading(this, Math.max(0, reader.minFrameBytes() - unread.capacity()));
-        if (delayed) {
-            Future<?> unused = context.executor()
-                    .schedule(() -> updateReadDelay(context), DELAY_POLL_MILLIS, TimeUnit.MILLISECONDS);
-        }
-        if (delayed != wasDelayed) {
-            context.channel().config().setAutoRead(!delayed);
-        }
-    }
-
-    private int targetCapacity() {
-        return droppedPrefix != null || unread.readableBytes() < DROPPED_PREFIX_BYTES
-                ? 0
-                : ReadBuffers.targetCapacity(unread, reader.minFrameBytes(), maxReplyBytes);
-    }
-
-    /** Discards the partial reply, and the rest of it as it arrives. */
-    void dropReply() {
-        if (!closed && unread.readableBytes() >= (droppedPrefix == null ? DROPPED_PREFIX_BYTES : 1)) {
-            if (droppedPrefix == null) {
-                droppedPrefix = ByteBufUtil.getBytes(unread, unread.readerIndex(), DROPPED_PREFIX_BYTES);
-            }
-            reader.discardPartialFrame(unread);
-            unread = ReadBuffers.keepUnread(unread);
-            account.setUsage(unread.capacity());
-        }
-    }
-
-    private void onReplyDropped(byte[] head) {
-        droppedPrefix = null;
-        if (reader.isPush()) {
+    private void onFrame(ByteBuf frame) {
+        PartialReply started = partial;
+        partial = null;
+        ByteBuf whole = started == null ? frame : started.complete(frame);
+        if (closed) {
+            whole.release();
+        } else if (!reader.isPush()) {
+            listener.onReply(this, whole);
+        } else if (started == null) {
+            listener.onPush(this, whole);
+        } else {
+            whole.release();
             listener.onPush(
                     this,
                     protocol.encode(
-                            out -> out.push(2).bulkString(RedisProtocol.DROPPED).bulkString(head)));
-        } else {
-            listener.onReply(this, memory.replyTooLargeError().encode());
+                            out -> out.push(2).bulkString(RedisProtocol.DROPPED).bulkString(started.prefix())));
         }
+    }
+
+    private boolean tryReserve(long bytes) {
+        account.setSpoolableBytes(isSpoolable() ? bytes : 0);
+        return account.trySetUsage(bytes);
+    }
+
+    private int targetCapacity() {
+        return isAssemblingLargeFrame() ? ReadBuffers.targetCapacity(unread, reader.minFrameBytes(), maxReplyBytes) : 0;
+    }
+
+    private boolean isAssemblingLargeFrame() {
+        return partial == null && !closed && unread.readableBytes() >= PartialReply.PREFIX_BYTES;
+    }
+
+    /** A push message is not spooled, because it would have to be copied back into memory for its subscribers. */
+    private boolean isSpoolable() {
+        return isAssemblingLargeFrame() && !reader.isPush();
+    }
+
+    /** Moves the partial reply to the spool, where the rest of it is appended as it arrives. */
+    private boolean trySpoolReply() {
+        PartialReply started = isSpoolable() ? PartialReply.trySpool(reader, unread, spool) : null;
+        if (started != null) {
+            partial = started;
+            updateUsage();
+        }
+        return started != null;
+    }
+
+    /** Discards the partial reply, and the rest of it as it arrives. Its call receives the error instead. */
+    private void discardReply(RouterError error) {
+        if (partial != null) {
+            partial.discardRest(error);
+        } else if (isAssemblingLargeFrame()) {
+            partial = PartialReply.discard(reader, unread, error);
+            updateUsage();
+        }
+    }
+
+    /** Frees the consumed input, and charges the rest to the account. */
+    private void updateUsage() {
+        unread = ReadBuffers.keepUnread(unread);
+        account.setSpoolableBytes(isSpoolable() ? unread.capacity() : 0);
+        account.setUsage(unread.capacity());
+    }
+
+    private void clearUsage() {
+        account.setSpoolableBytes(0);
+        account.setUsage(0);
     }
 
     @Override
@@ -285,7 +297,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         fail(new DisconnectReason(DisconnectReason.Kind.CLOSED_BY_PEER, "the server closed the connection"));
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
-        account.setUsage(0);
+        discardReply(RouterError.REPLY_NOT_STORED);
+        clearUsage();
     }
 
     @Override

@@ -21,6 +21,10 @@ public record RouterError(
     public static final RouterError UNEXPECTED_REPLY = ErrorPrefix.ERR.error(
             Reason.OUTCOME_UNKNOWN, "unexpected reply from a node: the command may have been executed");
 
+    /** Replaces a reply that fitted neither in memory nor in the spool. A client is disconnected instead of receiving it. */
+    public static final RouterError REPLY_NOT_STORED = ErrorPrefix.TOOLARGE.error(
+            "the router had no room for this reply in memory or in the spool: the command was executed");
+
     /**
      * What went wrong.
      *

@@ -21,6 +21,7 @@ import dev.clockwise.router.node.NodeMeter;
 import dev.clockwise.router.resharding.CrossSlotCommands;
 import dev.clockwise.router.sentinel.SentinelStatus;
 import dev.clockwise.router.sentinel.Sentinels;
+import dev.clockwise.router.spool.Spool;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -275,6 +276,11 @@ public final class FleetLoop {
     /** Returns the router's buffer memory budget. */
     public MemoryBudget memory() {
         return environment.memory();
+    }
+
+    /** Returns the spool for the replies that do not fit in memory. */
+    public Spool spool() {
+        return environment.spool();
     }
 
     /** Returns the random generator, which is seeded in simulations. */

@@ -2,17 +2,21 @@ package dev.clockwise.router.io;
 
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.spool.Spool;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total memory that the router buffers for clients. Each client and connection has an {@link Account}. When
- * the total exceeds the limit, accounts above their fair share are evicted. Thread-safe.
+ * the total exceeds the limit, replies are moved to the {@link Spool}, starting with those that have waited longest. If
+ * that is not enough, accounts above their fair share are evicted. Thread-safe.
  */
 public final class MemoryBudget {
 
@@ -48,7 +52,7 @@ public final class MemoryBudget {
 
     private final Set<Account> evictableAccounts = ConcurrentHashMap.newKeySet();
 
-    /** Accounts selected for eviction, which happens on their own event loops. */
+    /** Accounts selected for spooling or eviction, which happens on their own event loops. */
     private final Set<Account> pendingEvictions = ConcurrentHashMap.newKeySet();
 
     /** Creates a budget of three eighths of the given heap size. The rest is left for copies and allocator overhead. */
@@ -88,11 +92,6 @@ public final class MemoryBudget {
         return totalLimit - maxReplyBytes();
     }
 
-    /** Returns the limit for the replies of one client that may have to wait for replication. */
-    public long withheldLimit() {
-        return accountLimit / 4 * 3;
-    }
-
     /** Returns the size above which a queue of requests counts as large. */
     public long backlogLimit() {
         return totalLimit / 16;
@@ -108,38 +107,45 @@ public final class MemoryBudget {
         return maxValueBytes() + 2 * FRAMING_BYTES;
     }
 
-    /** Returns the error that replaces a dropped reply. */
+    /** Returns the error that replaces a reply above {@link #maxReplyBytes}. */
     public RouterError replyTooLargeError() {
         return ErrorPrefix.TOOLARGE
-                .error("the router does not have enough memory for this reply (the limits are " + maxReplyBytes()
-                        + " bytes per reply, " + accountLimit + " per client, and "
-                        + totalLimit
-                        + " in total): the command was executed")
+                .error("the reply exceeds the router's limit of " + maxReplyBytes()
+                        + " bytes: the command was executed")
                 .withRemedy("request less at a time (GETRANGE reads part of a string), or raise -Xmx");
     }
 
     /** Opens an account. {@code evict} frees the account's memory, and is null for an unevictable account. */
     public Account openAccount(EventExecutor loop, @Nullable Runnable evict) {
-        return new Account(loop, evict);
+        return new Account(loop, evict, Spool.OFF, () -> false);
     }
 
     /**
-     * Evicts the selected accounts of the calling thread. Call this before reading input, never while executing a
-     * command.
+     * Opens an account that holds replies. {@code spoolSome} moves at least some of them to the spool and updates the
+     * account, or returns false.
+     */
+    public Account openAccount(EventExecutor loop, Runnable evict, Spool spool, BooleanSupplier spoolSome) {
+        return new Account(loop, evict, spool, spoolSome);
+    }
+
+    /**
+     * Spools or evicts the selected accounts of the calling thread. Call this before reading input, never while
+     * executing a command.
      */
     public void runPendingEvictions() {
         if (pendingEvictions.isEmpty()) {
             return;
         }
         for (Account account : List.copyOf(pendingEvictions)) {
-            if (account.evict != null && account.loop.inEventLoop()) {
+            if (account.loop.inEventLoop()) {
+                boolean mayHaveFreedTooLittle;
                 try {
-                    // The account may have shrunk since it was selected.
-                    if (account.bytes > account.evictionThreshold) {
-                        account.evict.run();
-                    }
+                    mayHaveFreedTooLittle = account.freeMemory();
                 } finally {
                     pendingEvictions.remove(account);
+                }
+                if (mayHaveFreedTooLittle && total.get() > totalLimit) {
+                    selectVictims(account);
                 }
             }
         }
@@ -148,36 +154,58 @@ public final class MemoryBudget {
     private synchronized void selectVictims(Account growing) {
         while (total.get()
                         - pendingEvictions.stream()
-                                .mapToLong(account -> account.bytes)
+                                .mapToLong(account -> account.onlySpools ? account.spoolableBytes : account.bytes)
                                 .sum()
                 > totalLimit) {
-            Account victim = growing;
-            long fair = fairShare();
-            // An account that has grown beyond the backlog limit can evict only larger accounts, unless it is
-            // unevictable.
-            long threshold =
-                    Math.max(fair, growing.evict != null && growing.bytes > backlogLimit() ? growing.bytes : 0);
-            long lowestRank = Long.MAX_VALUE;
-            for (Account other : evictableAccounts) {
-                if (other.bytes > threshold
-                        && other.rank() < lowestRank
-                        && other != growing
-                        && !pendingEvictions.contains(other)) {
-                    victim = other;
-                    lowestRank = other.rank();
-                }
-            }
-            victim.evictionThreshold = Math.max(fair, victim.bytes / 2);
-            if (victim.evict == null || !pendingEvictions.add(victim)) {
+            Account spooled = findOldest(account -> account.spoolableBytes > 0 && account.spool.isUsable());
+            Account victim = spooled != null ? spooled : selectForEviction(growing);
+            if (victim.evict == null || pendingEvictions.contains(victim)) {
                 return;
             }
+            victim.onlySpools = spooled != null;
+            victim.evictionThreshold = Math.max(fairShare(), victim.bytes / 2);
+            pendingEvictions.add(victim);
             try {
                 victim.loop.execute(this::runPendingEvictions);
             } catch (RejectedExecutionException e) {
+                victim.setSpoolableBytes(0);
                 victim.setUsage(0);
                 pendingEvictions.remove(victim);
             }
         }
+    }
+
+    private Account selectForEviction(Account growing) {
+        Account victim = growing;
+        long fair = fairShare();
+        // An account that has grown beyond the backlog limit can evict only larger accounts, unless it is unevictable.
+        long threshold = Math.max(fair, growing.evict != null && growing.bytes > backlogLimit() ? growing.bytes : 0);
+        long lowestRank = Long.MAX_VALUE;
+        for (Account other : evictableAccounts) {
+            if (other.bytes > threshold
+                    && other.rank() < lowestRank
+                    && other != growing
+                    && !pendingEvictions.contains(other)) {
+                victim = other;
+                lowestRank = other.rank();
+            }
+        }
+        // Replies that cannot be spooled must not displace a client that keeps up, even if its reply is larger.
+        Account slowReader = findOldest(account -> account.spoolableBytes > fair);
+        return slowReader != null && slowReader.lastProgress < victim.lastProgress ? slowReader : victim;
+    }
+
+    /** Returns the matching account that is not selected yet and has gone longest without progress, or null. */
+    private @Nullable Account findOldest(Predicate<Account> filter) {
+        Account oldest = null;
+        for (Account account : evictableAccounts) {
+            if (filter.test(account)
+                    && (oldest == null || account.lastProgress < oldest.lastProgress)
+                    && !pendingEvictions.contains(account)) {
+                oldest = account;
+            }
+        }
+        return oldest;
     }
 
     /**
@@ -187,15 +215,51 @@ public final class MemoryBudget {
     public final class Account {
         private final EventExecutor loop;
         private final @Nullable Runnable evict;
+        private final Spool spool;
+        private final BooleanSupplier spoolSome;
         private volatile long bytes;
+
+        /** The part of the usage that could be moved to the spool. */
+        private volatile long spoolableBytes;
+
+        /** Whether the account was last selected for spooling, and so must not be evicted if that fails. */
+        private volatile boolean onlySpools;
+
         private volatile long evictionThreshold;
 
         /** The logical time at which usage last decreased or became non-zero. */
         private volatile long lastProgress;
 
-        private Account(EventExecutor loop, @Nullable Runnable evict) {
+        private Account(EventExecutor loop, @Nullable Runnable evict, Spool spool, BooleanSupplier spoolSome) {
             this.loop = loop;
             this.evict = evict;
+            this.spool = spool;
+            this.spoolSome = spoolSome;
+        }
+
+        /** Spools or evicts this account, and returns whether further victims may be needed. */
+        private boolean freeMemory() {
+            // The usage may have shrunk since the account was selected.
+            if (total.get() <= totalLimit || (!onlySpools && bytes <= evictionThreshold)) {
+                return false;
+            }
+            if (spoolSome.getAsBoolean()) {
+                return true;
+            }
+            if (onlySpools) {
+                spoolableBytes = 0;
+            } else if (evict != null) {
+                evict.run();
+            }
+            return onlySpools;
+        }
+
+        /** Sets how much of the usage could be moved to the spool. Call this before the usage grows. */
+        public void setSpoolableBytes(long spoolable) {
+            long rounded = spoolable & -GRANULARITY_BYTES;
+            if (rounded != spoolableBytes) {
+                spoolableBytes = rounded;
+            }
         }
 
         /**

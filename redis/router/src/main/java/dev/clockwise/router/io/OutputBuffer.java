@@ -86,6 +86,34 @@ public final class OutputBuffer {
         markDirty();
     }
 
+    /** Queues a buffer in which the given number of frames end, without copying it. Takes ownership of the buffer. */
+    public void addFrames(ByteBuf bytes, int frames) {
+        writeBatch(false);
+        enqueue(bytes, frames);
+        markDirty();
+    }
+
+    /**
+     * Writes as much of a buffer as the socket accepts at once, and skips those bytes. Writes nothing unless the buffer
+     * is in direct memory, the socket is native and without TLS, and nothing is queued for it.
+     */
+    public void writeDirectly(ByteBuf bytes) {
+        if (socket == null || !bytes.isDirect() || bytes.nioBufferCount() != 1) {
+            return;
+        }
+        writeBatch(true);
+        if (pendingBytes() == 0 && socket.isOpen()) {
+            ByteBuffer view = bytes.nioBuffer();
+            try {
+                int written = socket.send(view, view.position(), view.limit());
+                bytes.skipBytes(written);
+                enqueuedBytes += written;
+            } catch (IOException ignored) {
+                // Netty's own write of the next bytes fails too, and reports it.
+            }
+        }
+    }
+
     /** Returns the approximate number of bytes that the socket has not accepted yet. */
     public long pendingBytes() {
         ChannelOutboundBuffer buffer = queued ? channel.unsafe().outboundBuffer() : null;
@@ -153,7 +181,8 @@ public final class OutputBuffer {
         }
     }
 
-    void flush() {
+    /** Writes as much as the socket accepts now, instead of at the end of the event loop iteration. */
+    public void flush() {
         dirty = false;
         writeBatch(true);
         if (queued) {

@@ -2,6 +2,7 @@ package dev.clockwise.router.node;
 
 import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.spool.Spool;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ConnectTimeoutException;
@@ -38,6 +39,11 @@ public interface Environment {
     /** Returns the memory budget for client buffers. */
     default MemoryBudget memory() {
         return MemoryBudget.UNBOUNDED;
+    }
+
+    /** Returns the spool for the replies that do not fit in the memory budget. */
+    default Spool spool() {
+        return Spool.OFF;
     }
 
     /** Returns a random generator for the calling thread. */

@@ -6,6 +6,7 @@ import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.spool.Spool;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
@@ -64,11 +65,13 @@ public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
     private final Map<SingleThreadEventExecutor, IoHandler> handlers = new HashMap<>();
     private final boolean epoll = !NettyVersion.isMixed() && Epoll.isAvailable();
     private final MemoryBudget memory;
+    private final Spool spool;
     private final DescriptorBudget descriptors;
     private final HostResolver resolver;
 
-    private EventLoops(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory) {
+    private EventLoops(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory, Spool spool) {
         this.memory = memory;
+        this.spool = spool;
         this.descriptors = descriptors;
         IoHandlerFactory factory = epoll
                 ? BatchingIoHandler.factory(EpollIoHandler.newFactory(), HalfOpenEpoll::new)
@@ -94,9 +97,15 @@ public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
         return start(name, threads, DescriptorBudget.unlimited(), MemoryBudget.UNBOUNDED);
     }
 
-    /** Starts the event loops with limits on file descriptors and client buffer memory. */
+    /** Starts the event loops with limits on file descriptors and client buffer memory, and without a spool. */
     public static EventLoops start(String name, int threads, DescriptorBudget descriptors, MemoryBudget memory) {
-        return new EventLoops(name, threads, descriptors, memory);
+        return start(name, threads, descriptors, memory, Spool.OFF);
+    }
+
+    /** Starts the event loops with limits on file descriptors and client buffer memory, and a spool. */
+    public static EventLoops start(
+            String name, int threads, DescriptorBudget descriptors, MemoryBudget memory, Spool spool) {
+        return new EventLoops(name, threads, descriptors, memory, spool);
     }
 
     @Override
@@ -107,6 +116,11 @@ public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
     @Override
     public MemoryBudget memory() {
         return memory;
+    }
+
+    @Override
+    public Spool spool() {
+        return spool;
     }
 
     @Override

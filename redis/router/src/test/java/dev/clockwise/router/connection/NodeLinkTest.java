@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.WriteBatcher;
 import dev.clockwise.router.node.DisconnectReason;
+import dev.clockwise.router.spool.Spool;
 import dev.clockwise.wire.Limits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -56,7 +57,8 @@ class NodeLinkTest {
                     new WriteBatcher(channel.eventLoop()),
                     RedisProtocol.RESP2,
                     Limits.DEFAULT,
-                    MemoryBudget.UNBOUNDED);
+                    MemoryBudget.UNBOUNDED,
+                    Spool.OFF);
             channel.pipeline().addLast(link);
             channel.pipeline().fireExceptionCaught(thrown);
             assertThat(recorder.reasons)

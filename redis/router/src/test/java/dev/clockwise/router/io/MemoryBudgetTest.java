@@ -2,12 +2,16 @@ package dev.clockwise.router.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.router.spool.Spool;
+import dev.clockwise.router.spool.SpoolOptions;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which clients are evicted when usage reaches the limit, which is 96 MiB for a 256 MiB heap. */
 class MemoryBudgetTest {
@@ -17,6 +21,7 @@ class MemoryBudgetTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Map<String, MemoryBudget.Account> clients = new HashMap<>();
     private final List<String> evictedClients = new ArrayList<>();
+    private final List<String> spooledClients = new ArrayList<>();
 
     private MemoryBudget.Account client(String name) {
         return clients.computeIfAbsent(
@@ -25,6 +30,27 @@ class MemoryBudgetTest {
                     evictedClients.add(name);
                     client(name).setUsage(0);
                 }));
+    }
+
+    /** Adds a client with unread replies, which move to the spool if {@code canSpool} is set. */
+    private void addReader(String name, long bytes, Spool spool, boolean canSpool) {
+        Runnable free = () -> {
+            client(name).setSpoolableBytes(0);
+            client(name).setUsage(0);
+        };
+        Runnable evict = () -> {
+            evictedClients.add(name);
+            free.run();
+        };
+        clients.put(name, memory.openAccount(channel.eventLoop(), evict, spool, () -> {
+            if (canSpool) {
+                spooledClients.add(name);
+                free.run();
+            }
+            return canSpool;
+        }));
+        client(name).setSpoolableBytes(bytes);
+        client(name).setUsage(bytes);
     }
 
     private MemoryBudget.Account nodeAccount() {
@@ -40,6 +66,33 @@ class MemoryBudgetTest {
         for (int i = 0; i < count; i++) {
             client("early" + i).setUsage(bytes);
         }
+    }
+
+    @Test
+    void oldestRepliesAreSpooledBeforeAnyClientIsEvicted(@TempDir Path directory) {
+        Spool spool = Spool.open(SpoolOptions.of(directory));
+        client("uploader").setUsage(60 * MIB);
+        for (int i = 0; i < 10; i++) {
+            addReader("reader" + i, 4 * MIB, spool, true);
+        }
+        assertThat(runEvictions()).isEmpty();
+        assertThat(spooledClients).containsExactly("reader0");
+    }
+
+    @Test
+    void failedSpoolingDoesNotEvictASmallReader(@TempDir Path directory) {
+        addClients(95, MIB);
+        addReader("reader", 2 * MIB, Spool.open(SpoolOptions.of(directory)), false);
+        assertThat(runEvictions()).containsExactly("early0");
+    }
+
+    @Test
+    void withoutASpoolOlderRepliesAreEvictedBeforeALargerOne() {
+        for (int i = 0; i < 10; i++) {
+            addReader("stalled" + i, 7 * MIB, Spool.OFF, false);
+        }
+        addReader("active", 30 * MIB, Spool.OFF, false);
+        assertThat(runEvictions()).containsExactly("stalled0");
     }
 
     @Test

@@ -10,7 +10,7 @@ import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;
-import dev.clockwise.router.testing.OnTwoServers;
+import dev.clockwise.router.testing.Warnings;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests paused node connections with the default timeouts and health checks, and the memory of a 256 MiB heap. */
+/** Tests slow clients with the default timeouts and health checks, and the memory of a 256 MiB heap. */
 @Tag("long")
 class SlowReaderTest extends GatedRouterTestBase {
 
@@ -49,125 +49,166 @@ class SlowReaderTest extends GatedRouterTestBase {
         client.resumeReading();
         assertThat(client.replies())
                 .noneMatch(reply -> reply.startsWith("-"))
-                .filteredOn(reply -> reply.startsWith(LARGE_REPLY))
+                .filteredOn(reply -> reply.contains(LARGE_REPLY))
                 .hasSize(count);
         assertThat(router.clients().meter().lostReplyCount()).isZero();
     }
 
     @Test
-    void pauseLongerThanAllTimeoutsCausesNoError() throws Exception {
+    void stalledClientDelaysNobodyAndKeepsItsReplies() throws Exception {
         startRouter(startServers(1), DEFAULTS, null);
         int connections = network.openedConnections();
-        GatedClient slow = startSlowReader(120);
-        GatedClient other = newClient();
-        other.send("INCR n;MULTI;INCR n;EXEC;GET n;"); // the first transaction waits for a probe
-        for (int i = 0; i < 50; i++) {
-            network.idle(Duration.ofMillis(500));
-            slow.read(1); // too little for another reply, so the connection stays silent
-            assertThat(router.fleet().statuses()).allMatch(status -> status.state() == NodeState.UP);
-        }
-        assertThat(network.hasPausedConnection()).isTrue();
-        assertReceivesAll(slow, 120);
-        assertThat(other.replies()).containsExactly(":1", "+OK", "+QUEUED", "*1 :2", "$1 2");
+        GatedClient stalled = startSlowReader(120);
+        assertThat(newClient().roundTrips("INCR n;")).isOne();
+        assertThat(stalled.spooledBytes()).isGreaterThan(80_000_000);
+        network.idle(Duration.ofSeconds(40));
+        assertThat(router.fleet().statuses()).allMatch(status -> status.state() == NodeState.UP);
+        assertReceivesAll(stalled, 120);
+        assertThat(network.spool().usedBytes()).isZero();
         assertThat(network.openedConnections()).isEqualTo(connections);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void clientIsDisconnectedIfItStallsOrTakesTooLong(boolean reads) throws Exception {
-        startRouter(startServers(1), DEFAULTS, null);
-        GatedClient slow = startSlowReader(150);
-        GatedClient other = newClient();
-        other.send(repeat(20, "SET k " + "v".repeat(1_000_000) + ";"));
-        if (reads) {
-            readSlowly(slow, 29);
-        }
-        network.idle(Duration.ofMillis(500));
-        assertThat(router.clients().meter().evictionCount()).isZero();
-        assertThat(OnTwoServers.count(direct, "cmdstat_set"))
-                .as("requests that the router must keep")
-                .isLessThan(10);
-        if (reads) {
-            slow.read(1);
-            readSlowly(slow, 2);
-        } else {
-            network.idle(Duration.ofSeconds(1));
-        }
-        assertThat(router.clients().meter().evictionCount()).isOne();
-        assertThat(router.clients().meter().lostReplyCount()).isPositive();
-        assertThat(other.replies()).containsOnly("+OK");
-    }
-
     @Test
-    void stalledClientKeepsRepliesThatFitInMemory() throws Exception {
-        startRouter(startServers(1), DEFAULTS, null);
-        GatedClient stalled = startSlowReader(55);
-        assertThat(newClient().call("INCR n")).isEqualTo(":1\r\n");
-        network.idle(Duration.ofSeconds(5));
-        assertReceivesAll(stalled, 55);
-    }
-
-    @Test
-    void stalledClientCostsOthersNoRepliesAndGivesUpItsMemory() throws Exception {
-        startRouter(startServers(1), DEFAULTS, null);
-        startSlowReader(62);
-        network.idle(Duration.ofSeconds(2));
-        GatedClient late = startSlowReader(15);
-        network.idle(Duration.ofSeconds(2));
-        assertReceivesAll(late, 15);
-        network.idle(Duration.ofSeconds(10));
-        assertThat(router.clients().all()).hasSize(1);
-    }
-
-    @Test
-    void readThatWaitedBehindAPauseIsRetriedOnANewConnection() throws Exception {
-        startRouter(startServers(1), DEFAULTS, null);
-        GatedClient slow = startSlowReader(60);
-        GatedClient other = newClient();
-        other.send("GET k;");
-        readSlowly(slow, 7);
-        network.breakConnections(false);
-        assertThat(other.replies()).containsExactly("$-1");
-    }
-
-    @Test
-    void clientsThatShareSeveralNodesDoNotDeadlock() throws Exception {
+    void clientThatKeepsUpNeverUsesTheSpool() throws Exception {
         startRouter(startServers(3), DEFAULTS, null);
-        newClient().roundTrips(repeat(120, "SETRANGE large# 999999 x;"));
-        network.suspend(fleet.server("b").port());
+        GatedClient client = newClient();
+        client.roundTrips(repeat(24, "SETRANGE large# 999999 x;"));
+        client.roundTrips(repeat(24, "GETEX large#;")); // the window adapts to the size of the replies
+        client.roundTrips(repeat(24, "GETEX large#;").repeat(6));
+        assertThat(network.spool().writtenBytes()).isZero();
+    }
+
+    @Test
+    void readsAreRepeatedInsteadOfSpooled() throws Exception {
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient client = newClient();
+        client.roundTrips("SETRANGE large 999999 x;");
+        client.stopReading();
+        client.send(repeat(120, "GET large;"));
+        network.idle(Duration.ofSeconds(10));
+        assertReceivesAll(client, 120);
+        assertThat(network.spool().writtenBytes()).isZero();
+    }
+
+    @Test
+    void spooledRepliesCountTowardTheWindow() throws Exception {
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient slow = startSlowReader(120);
+        network.idle(Duration.ofSeconds(1));
+        slow.read(60_000_000); // everything that was in memory
+        slow.send("INCR n;");
+        network.idle(Duration.ofSeconds(1));
+        assertThat(direct.call("EXISTS n")).isEqualTo(":0\r\n");
+        slow.resumeReading();
+        assertThat(slow.replies()).containsExactly(":1");
+    }
+
+    @Test
+    void stalledClientsGiveUpTheirMemory() throws Exception {
+        startRouter(startServers(1), DEFAULTS, null);
+        List<GatedClient> stalled = List.of(startSlowReader(30), startSlowReader(30), startSlowReader(30));
+        network.idle(Duration.ofSeconds(1));
+        long half = network.memory().maxSpareBytes() / 2;
+        assertThat(network.memory().spareBytes()).isLessThan(half);
+        network.idle(Duration.ofSeconds(6));
+        assertThat(network.memory().spareBytes()).isGreaterThanOrEqualTo(half);
+        for (GatedClient client : stalled) {
+            assertReceivesAll(client, 30);
+        }
+    }
+
+    @Test
+    void fullSpoolDisconnectsStalledClientsBeforeLargerOnes() throws Exception {
+        spoolOptions = requireNonNull(spoolOptions).withMaxBytes(160 << 20);
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient stalled = startSlowReader(70);
+        GatedClient large = startSlowReader(100);
+        readSlowly(large, 6);
+        assertThat(large.spooledBytes()).isGreaterThan(stalled.spooledBytes());
+        assertThat(stalled.isConnected()).isTrue();
+        Warnings.take();
+
+        GatedClient last = startSlowReader(25);
+        network.idle(Duration.ofMillis(500));
+        assertThat(stalled.isConnected()).isFalse();
+        Warnings.await("disconnecting client 1 at test", "in the spool, which is full (160 MiB)");
+        assertThat(router.clients().meter().evictionCount()).isOne();
+        assertThat(router.clients().meter().lostReplyCount()).isEqualTo(71);
+        assertThat(large.isConnected()).isTrue();
+        assertThat(last.isConnected()).isTrue();
+    }
+
+    @Test
+    void withoutASpoolAClientIsDisconnectedWhenItsMemoryIsUsedUp() throws Exception {
+        spoolOptions = null;
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient fits = startSlowReader(60);
+        network.idle(Duration.ofSeconds(20));
+        assertReceivesAll(fits, 60);
+
+        GatedClient tooLarge = startSlowReader(120);
+        assertThat(newClient().roundTrips("GET large;INCR n;")).isOne();
+        assertThat(tooLarge.isConnected()).isFalse();
+        Warnings.await("disconnecting client 2 at test", "the spool is off");
+        assertThat(router.clients().meter().lostReplyCount()).isEqualTo(121);
+    }
+
+    /** The replies of the other nodes wait in the reply queue, or as parts of a reply that is merged. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GETEX large#;", "MGET large# {b}small;INCR n;", "MULTI;GETEX large#;INCR {b}n;EXEC;"})
+    void repliesBehindAHungNodeAreSpooled(String commands) throws Exception {
+        startRouter(startServers(3), DEFAULTS, null);
+        GatedClient other = newClient();
+        other.roundTrips(repeat(120, "SETRANGE large# 999999 x;") + repeat(10, "MULTI;INCR k#;EXEC;"));
+        String hungNode = router.fleet().table().placement().owner("b").id();
+        network.suspend(fleet.server(hungNode).port());
         List<GatedClient> clients = List.of(newClient(), newClient(), newClient());
-        clients.forEach(client -> client.send(repeat(120, "GETEX large#;")));
+        clients.forEach(client -> client.send(repeat(120, commands)));
         network.idle(Duration.ofSeconds(3));
-        assertThat(network.hasPausedConnection()).isTrue();
-        network.resume(fleet.server("b").port());
+        assertThat(network.spool().usedBytes()).isGreaterThan(100_000_000);
+        network.resume(fleet.server(hungNode).port());
         for (GatedClient client : clients) {
             assertReceivesAll(client, 120);
         }
     }
 
     @Test
-    void pauseCostsNeitherTheReadLeaseNorAReplicatedWrite() throws Exception {
+    void stalledClientCostsNeitherTheReadLeaseNorAReplicatedWrite() throws Exception {
         fleet.startReplicated(2, 2);
         startRouter(TopologySource.open(fleet.topologyFile().toString()), DEFAULTS, null);
         Files.delete(fleet.topologyFile()); // only the servers can renew the lease
-        GatedClient slow = startSlowReader(120);
-        GatedClient writer = newClient();
-        writer.send(repeat(20, "SETRANGE {large}# 999999 x;")); // too much for one batch, so some keys are read again
+        GatedClient stalled = startSlowReader(120);
+        newClient().roundTrips(repeat(20, "SETRANGE {large}# 999999 x;"));
         for (int i = 0; i < 15; i++) {
-            readSlowly(slow, 1);
+            network.idle(Duration.ofSeconds(1));
             Membership membership =
                     requireNonNull(router.fleet().controlLoop().table().membership());
             assertThat(membership.isIsolated()).isFalse();
             assertThat(membership.isHealthy()).isTrue();
         }
-        assertThat(network.hasPausedConnection()).isTrue();
-        assertReceivesAll(slow, 120);
-        assertThat(writer.replies()).containsOnly(":1000000");
+        assertThat(stalled.spooledBytes()).isPositive();
+        assertReceivesAll(stalled, 120);
+    }
+
+    @Test
+    void repliesBehindReplicationGatesAreSpooled() throws Exception {
+        fleet.startReplicated(2, 2);
+        startRouter(TopologySource.open(fleet.topologyFile().toString()), DEFAULTS, null);
+        GatedClient client = newClient();
+        client.roundTrips(repeat(120, "SETRANGE {a}# 999999 x;"));
+        String replica = router.fleet().table().placement().owner("a").id().equals("a") ? "b" : "a";
+        network.suspend(fleet.server(replica).port());
+        client = newClient();
+        client.send(repeat(120, "GETDEL {a}#;"));
+        network.idle(Duration.ofMillis(500));
+        assertThat(client.spooledBytes()).isGreaterThan(80_000_000);
+        network.resume(fleet.server(replica).port());
+        assertReceivesAll(client, 120);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
-    void repliesThatWaitForReplicationFitInMemory(int megabytes) throws Exception {
+    void repliesThatWaitForReplicationAreDelivered(int megabytes) throws Exception {
         fleet.startReplicated(2, 2);
         ReplicationOptions replication = new ReplicationOptions(
                 ReplicationOptions.Acknowledge.ALL, 0, ReplicationOptions.Reads.PRIMARY, megabytes << 20);

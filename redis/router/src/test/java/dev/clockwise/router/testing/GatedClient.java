@@ -3,6 +3,7 @@ package dev.clockwise.router.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.ReplyBacklog;
 import dev.clockwise.router.client.ReplySink;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.testkit.TestClient;
@@ -26,7 +27,6 @@ public final class GatedClient implements ReplySink, AutoCloseable {
 
     private int expectedReplies;
     private boolean reading = true;
-    private long unreadBytes;
     private long readBytes;
 
     GatedClient(GatedNetwork network, RedisCommands commands) {
@@ -81,10 +81,32 @@ public final class GatedClient implements ReplySink, AutoCloseable {
         reading = false;
     }
 
-    /** Reads part of the unread replies. */
-    public void read(int bytes) {
-        readBytes += bytes;
-        unreadBytes = Math.max(0, unreadBytes - bytes);
+    /** Reads at least this many bytes of the unread replies, or all of them. */
+    public void read(long bytes) {
+        ReplyBacklog.Target reader = new ReplyBacklog.Target() {
+            @Override
+            public void add(ByteBuf piece, int frames) {
+                piece.release();
+            }
+
+            @Override
+            public void whenWritten(Runnable callback) {
+                callback.run();
+            }
+        };
+        for (long start = readBytes;
+                readBytes - start < bytes && !session.backlog().isEmpty(); ) {
+            readBytes += session.backlog().transferTo(reader);
+        }
+        session.memory().update();
+    }
+
+    public boolean isConnected() {
+        return !session.isClosed();
+    }
+
+    public long spooledBytes() {
+        return session.memory().spooledBytes();
     }
 
     @Override
@@ -94,28 +116,35 @@ public final class GatedClient implements ReplySink, AutoCloseable {
 
     public void resumeReading() {
         reading = true;
-        unreadBytes = 0;
-        session.memory().update();
+        read(Long.MAX_VALUE);
         session.resume();
     }
 
     @Override
     public void writeReply(ByteBuf reply) {
-        unreadBytes += reading ? 0 : reply.readableBytes();
         String text = reply.toString(
                 reply.readerIndex(), Math.min(KEPT_REPLY_BYTES, reply.readableBytes()), StandardCharsets.UTF_8);
         replies.add(text);
-        reply.release();
+        if (reading) {
+            reply.release();
+        } else {
+            session.backlog().add(reply, false);
+        }
     }
 
     @Override
     public long pendingBytes() {
-        return unreadBytes;
+        return session.backlog().bytes();
+    }
+
+    @Override
+    public int pendingReplies() {
+        return session.backlog().frames();
     }
 
     @Override
     public boolean isWritable() {
-        return unreadBytes < HIGH_WATER_MARK_BYTES;
+        return pendingBytes() < HIGH_WATER_MARK_BYTES;
     }
 
     @Override
@@ -123,7 +152,7 @@ public final class GatedClient implements ReplySink, AutoCloseable {
 
     @Override
     public void close() {
-        unreadBytes = 0;
+        session.backlog().clear();
         session.close();
         session.memory().update();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.node.NodeAddress;
+import dev.clockwise.router.spool.Spool;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.Limits;
@@ -54,6 +55,7 @@ public final class GatedNetwork implements Environment, AutoCloseable {
     private final List<ManualIoEventLoop> loops = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
     private final MemoryBudget memory = new MemoryBudget(256 << 20);
+    private final Spool spool;
     private final List<Relay> relays = new ArrayList<>();
     private final Map<Link, IOException> connectErrors = new HashMap<>();
     private final Set<Integer> suspendedPorts = new HashSet<>();
@@ -62,7 +64,8 @@ public final class GatedNetwork implements Environment, AutoCloseable {
 
     private record Link(EventLoop loop, int port) {}
 
-    GatedNetwork(int loopCount) {
+    GatedNetwork(int loopCount, Spool spool) {
+        this.spool = spool;
         while (loops.size() < loopCount) {
             loops.add(new ManualIoEventLoop(
                     null, Thread.currentThread(), LocalIoHandler.newFactory(), new VirtualTicker()));
@@ -82,6 +85,11 @@ public final class GatedNetwork implements Environment, AutoCloseable {
     @Override
     public MemoryBudget memory() {
         return memory;
+    }
+
+    @Override
+    public Spool spool() {
+        return spool;
     }
 
     @Override
@@ -130,11 +138,6 @@ public final class GatedNetwork implements Environment, AutoCloseable {
         maxChunksPerRoundTrip = chunks;
     }
 
-    /** Returns whether the router has stopped reading from a server. */
-    public boolean hasPausedConnection() {
-        return relays.stream().anyMatch(Relay::isPaused);
-    }
-
     public int failedConnects() {
         return failedConnects;
     }
@@ -165,9 +168,6 @@ public final class GatedNetwork implements Environment, AutoCloseable {
 
     /** Delivers the waiting requests and their replies. Requests that the replies cause wait for the next call. */
     public void roundTrip() throws IOException {
-        if (hasPausedConnection()) {
-            advance(Duration.ofMillis(1)); // a pause ends on a timer
-        }
         runTasks();
         List<Relay> current = List.copyOf(relays);
         List<Integer> counts = new ArrayList<>();
@@ -215,6 +215,9 @@ public final class GatedNetwork implements Environment, AutoCloseable {
     @Override
     public void close() throws IOException {
         breakConnections(false);
+        assertThat(spool.usedBytes())
+                .as("spooled bytes that were never released")
+                .isZero();
     }
 
     /** Advances by a nanosecond at each reading, so that events have distinct times. */
@@ -287,13 +290,12 @@ public final class GatedNetwork implements Environment, AutoCloseable {
             return count;
         }
 
-        boolean isPaused() {
-            return channel.isOpen() && !routerSide.config().isAutoRead();
-        }
-
         void forwardReplies(int count) throws IOException {
             dueReplies += count;
-            for (int i = 0; i < maxChunksPerRoundTrip && channel.isOpen() && !isPaused(); i++) {
+            for (int i = 0; i < maxChunksPerRoundTrip && channel.isOpen(); i++) {
+                assertThat(routerSide.config().isAutoRead())
+                        .as("the router reads its node connections")
+                        .isTrue();
                 if (!unsent.isReadable()) {
                     if (dueReplies == 0) {
                         return;

@@ -13,10 +13,13 @@ import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.spool.Spool;
+import dev.clockwise.router.spool.SpoolOptions;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -41,6 +44,9 @@ public abstract class GatedRouterTestBase {
     /** A direct connection to the first server. */
     protected TestClient direct;
 
+    /** The spool of the next router, or null for none. */
+    protected @Nullable SpoolOptions spoolOptions = SpoolOptions.of(Path.of(System.getProperty("java.io.tmpdir")));
+
     private RedisCommands commands;
 
     protected int loopCount() {
@@ -61,7 +67,7 @@ public abstract class GatedRouterTestBase {
     protected final void startRouter(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache)
             throws IOException {
         fleet.add(source);
-        network = fleet.add(new GatedNetwork(loopCount()));
+        network = fleet.add(new GatedNetwork(loopCount(), Spool.open(spoolOptions)));
         router = fleet.add(
                 new RedisRouter(source, network, options, FailurePolicy.STAND_IN_LIFE, KeySampleSink.NONE, nearCache));
         Compatibility splitting = new Compatibility(MultiKeyRule.SAME_TAG, true, false);

@@ -1,5 +1,6 @@
 package dev.clockwise.server.document;
 
+import dev.clockwise.router.spool.SpoolOptions;
 import dev.clockwise.topology.document.SettingsDocument;
 import dev.clockwise.topology.document.Value.Mapping;
 import java.nio.file.Path;
@@ -15,10 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param admin the admin HTTP server settings, or null if it is disabled
  * @param threads the number of event loops, shared by all listeners
  * @param drainTimeout how long to wait for pending replies at shutdown
+ * @param spool the temporary file for replies that do not fit in memory, or null if it is disabled
  * @param clusters the fleets to serve; at least one, with unique names and addresses
  */
 public record ServerDocument(
-        @Nullable AdminSettings admin, int threads, Duration drainTimeout, List<ClusterSettings> clusters) {
+        @Nullable AdminSettings admin,
+        int threads,
+        Duration drainTimeout,
+        @Nullable SpoolOptions spool,
+        List<ClusterSettings> clusters) {
 
     static final String KIND = "a server document";
 

@@ -1,5 +1,6 @@
 package dev.clockwise.server.document;
 
+import dev.clockwise.router.spool.SpoolOptions;
 import dev.clockwise.topology.document.Value.Mapping;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -12,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 /** Parses and validates the top level of a {@link ServerDocument}. */
 final class ServerDocumentReader {
 
-    static final List<String> FIELDS = List.of("clockwise", "admin", "threads", "drain", "clusters");
+    static final List<String> FIELDS = List.of("clockwise", "admin", "threads", "drain", "spool", "clusters");
     static final List<String> ADMIN_FIELDS = List.of("address", "token", "tls");
+    static final List<String> SPOOL_FIELDS = List.of("directory", "size");
 
     private static final String DEFAULT_ADMIN_ADDRESS = "127.0.0.1:7070";
     private static final int MAX_DEFAULT_THREADS = 8;
     private static final int MAX_CLUSTERS = 100;
+    private static final long MIN_SPOOL_BYTES = 1 << 20;
+    private static final long MAX_SPOOL_BYTES = 256L << 30;
 
     private ServerDocumentReader() {}
 
@@ -29,7 +33,20 @@ final class ServerDocumentReader {
                 admin,
                 server.positiveInt("threads", defaultThreads, 256),
                 server.duration("drain", Duration.ofSeconds(5), Duration.ZERO, Duration.ofHours(1)),
+                readSpool(server),
                 readClusters(server, admin));
+    }
+
+    private static @Nullable SpoolOptions readSpool(Section server) {
+        if (server.hasValue("spool", "off")) {
+            return null;
+        }
+        Section spool = server.subsection("spool", SPOOL_FIELDS);
+        SpoolOptions options =
+                SpoolOptions.of(spool.has("directory") ? spool.file("directory") : StateDirectory.path());
+        return spool.has("size")
+                ? options.withMaxBytes(spool.sizeInBytes("size", 0, MIN_SPOOL_BYTES, MAX_SPOOL_BYTES))
+                : options;
     }
 
     private static @Nullable AdminSettings readAdmin(Section server) {

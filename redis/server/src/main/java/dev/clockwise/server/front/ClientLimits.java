@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxClients the maximum number of concurrent clients
  * @param requestBytes the maximum size of one request argument
  * @param outputBytes the number of reply bytes that a client may leave unread indefinitely
- * @param unreadTimeout how long a client may exceed {@code outputBytes}
+ * @param unreadTimeout how long a client that exceeds {@code outputBytes} may read nothing
  * @param maxCommandsPerSecond the maximum commands per second per client, or 0 for no limit; excess commands are delayed
  * @param idleTimeout the inactivity period after which a client is disconnected, or null for none
  * @param handshakeTimeout the time allowed for the TLS handshake and authentication

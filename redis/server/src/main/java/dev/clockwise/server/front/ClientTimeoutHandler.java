@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -41,8 +40,10 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
     private long requestCountAtStart;
     private long bytesAtRequestStart;
 
-    /** When the unread output was last within its limit. */
-    private long outputWithinLimitNanos;
+    /** When the unread output was last within its limit, or the client last read some of it. */
+    private long outputProgressNanos;
+
+    private long writtenBytesAtLastCheck;
 
     /** When the client last sent or read data, or was waiting for a reply. */
     private long lastActiveNanos;
@@ -63,7 +64,7 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
         long nowNanos = System.nanoTime();
         lastLoggedInNanos = nowNanos;
         requestStartNanos = nowNanos;
-        outputWithinLimitNanos = nowNanos;
+        outputProgressNanos = nowNanos;
         lastActiveNanos = nowNanos;
     }
 
@@ -125,15 +126,19 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
         return hasElapsed(limits.handshakeTimeout(), lastLoggedInNanos, nowNanos);
     }
 
-    /** Returns whether unread output has exceeded its limit for too long. For a closing session, the limit is zero. */
+    /**
+     * Returns whether the client has read nothing for too long while its unread output, in memory and in the spool,
+     * exceeds the limit. For a closing session, the limit is zero.
+     */
     private boolean isOutputStalled(long nowNanos) {
-        ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
-        long pending = out == null ? 0 : out.totalPendingWriteBytes();
-        if (pending <= (session.isClosing() ? 0 : limits.outputBytes())) {
-            outputWithinLimitNanos = nowNanos;
+        long previous = writtenBytesAtLastCheck;
+        writtenBytesAtLastCheck = session.sink().writtenBytes();
+        if (session.sink().pendingBytes() <= (session.isClosing() ? 0 : limits.outputBytes())
+                || writtenBytesAtLastCheck > previous) {
+            outputProgressNanos = nowNanos;
             return false;
         }
-        return hasElapsed(limits.unreadTimeout(), outputWithinLimitNanos, nowNanos);
+        return hasElapsed(limits.unreadTimeout(), outputProgressNanos, nowNanos);
     }
 
     /**

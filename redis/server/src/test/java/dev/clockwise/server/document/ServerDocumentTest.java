@@ -89,6 +89,7 @@ class ServerDocumentTest {
         Stream.of(
                         ServerDocumentReader.FIELDS.stream(),
                         ServerDocumentReader.ADMIN_FIELDS.stream().map(name -> "admin." + name),
+                        ServerDocumentReader.SPOOL_FIELDS.stream().map(name -> "spool." + name),
                         ClusterSettingsReader.FIELDS.stream()
                                 .filter(name -> !List.of(
                                                 "reroute",

@@ -4,13 +4,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.Topology;
-import dev.clockwise.router.fleet.FailurePolicy;
-import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.testing.MonitoredPrimary;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.RespConversions;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,8 +27,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LongPipelineTest {
 
-    /** The documented bound: twice the heap, plus 100 MB. */
-    private static final int MAX_RESIDENT_MEBIBYTES = 2 * 256 + 95;
+    private static final String LISTENER_FIELDS = "timeouts: { connect: 60s }";
+
+    enum Backend {
+        STANDALONE,
+        REPLICATED,
+        SENTINEL,
+        CLUSTER
+    }
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -35,29 +42,42 @@ class LongPipelineTest {
     private SmallRouter router;
     private TestClient client;
     private TestClient other;
-    private TestClient direct;
+
+    protected Backend backend() {
+        return Backend.STANDALONE;
+    }
 
     /** Starts a router with one thread, so that all clients share one node connection. */
     @BeforeEach
     void start() throws Exception {
-        Topology topology = TestFleet.ring(fleet.startNodes(1));
-        router = fleet.add(new SmallRouter(
-                fleet.folder(),
-                topology,
-                1,
-                FailurePolicy.FAIL_FAST,
-                NodeOptions.of("small").replyTimeout()));
+        router = fleet.add(new SmallRouter(fleet.folder(), startServers(), "threads: 1", LISTENER_FIELDS, List.of()));
         client = fleet.add(router.openClient());
         other = fleet.add(router.openClient());
-        direct = fleet.add(fleet.server("a").connect());
+        await().until(() -> client.call("DEL jobs").equals(":0\r\n"));
         for (int i = 0; i < 100; i++) {
             assertThat(client.call("LPOP jobs")).isEqualTo("$-1\r\n");
         }
     }
 
+    /** Returns the location of the topology. */
+    private String startServers() throws Exception {
+        switch (backend()) {
+            case STANDALONE -> fleet.writeTopology(Revision.of(TestFleet.ring(fleet.startNodes(1))));
+            case REPLICATED -> fleet.startReplicated(2, 2);
+            case SENTINEL ->
+                fleet.writeTopology(
+                        Revision.of(TestFleet.ring(List.of(new MonitoredPrimary(fleet, 60_000).node("a")))));
+            case CLUSTER -> {
+                return fleet.startCluster(3, 0).name();
+            }
+        }
+        return fleet.topologyFile().toString();
+    }
+
     @AfterEach
     void checkMemory() throws IOException {
-        assertThat(router.peakResidentMebibytes()).isLessThan(MAX_RESIDENT_MEBIBYTES);
+        client.close();
+        router.assertReleasesSpoolAndStayedWithinMemory();
     }
 
     private static byte[] pipeline(int count, String command) {
@@ -66,10 +86,20 @@ class LongPipelineTest {
                 .getBytes(ISO_8859_1);
     }
 
-    private void pushJobs(int count, int bytes) throws IOException {
+    /** Returns the list of a job. Replication copies a whole key for each write, so it needs a list for each job. */
+    private String listOf(int job) {
+        return backend() == Backend.REPLICATED ? "{jobs}" + job : "jobs";
+    }
+
+    /** Stores jobs, and returns the pipeline that pops them. */
+    private byte[] pushJobs(int count, int bytes) throws IOException {
+        ByteArrayOutputStream pops = new ByteArrayOutputStream();
         for (int i = 0; i < count; i++) {
-            direct.ask("RPUSH", "jobs", i + ":" + "v".repeat(bytes));
+            assertThat(other.ask("RPUSH", listOf(i), i + ":" + "v".repeat(bytes)))
+                    .startsWith(":");
+            pops.writeBytes(pipeline(1, "LPOP " + listOf(i)));
         }
+        return pops.toByteArray();
     }
 
     @Test
@@ -93,8 +123,7 @@ class LongPipelineTest {
     @ParameterizedTest
     @CsvSource({"300, 1000000", "1000, 200000"})
     void slowReaderReceivesEveryPoppedJob(int count, int bytes) throws Exception {
-        pushJobs(count, bytes);
-        client.send(pipeline(count, "LPOP jobs"));
+        client.send(pushJobs(count, bytes));
         other.send("INCR", "other");
         for (int i = 0; i < count; i++) {
             assertThat(new String(client.read(), 0, 40, ISO_8859_1)).contains("\n" + i + ":v");
@@ -104,10 +133,9 @@ class LongPipelineTest {
     }
 
     @Test
-    void clientThatNeverReadsCausesNoErrorForOthers() throws IOException {
-        pushJobs(300, 1_000_000);
-        client.send(pipeline(300, "LPOP jobs"));
-        await().until(() -> direct.call("LLEN jobs").equals(":0\r\n"));
+    void stalledClientCausesNoErrorForOthersAndKeepsItsJobs() throws IOException {
+        client.send(pushJobs(300, 1_000_000));
+        await().until(() -> other.call("LLEN " + listOf(299)).equals(":0\r\n"));
         byte[] write = pipeline(1, "SET k " + "v".repeat(1_000_000));
         for (int i = 0; i < 150; i++) {
             other.send(write);
@@ -115,15 +143,18 @@ class LongPipelineTest {
         for (int i = 0; i < 150; i++) {
             assertThat(other.read()).asString(ISO_8859_1).isEqualTo("+OK\r\n");
         }
-        assertThat(other.call("CLIENT LIST")).containsOnlyOnce(" addr=");
+        for (int i = 0; i < 300; i++) {
+            assertThat(new String(client.read(), 0, 40, ISO_8859_1)).contains("\n" + i + ":v");
+        }
     }
 
     @Test
     void bulkLoadIsExecutedBeforeItsClientReads() throws IOException {
+        String lastIndex = backend() == Backend.REPLICATED ? "0" : "99999";
         byte[] thousandPushes = pipeline(1000, "RPUSH list " + "v".repeat(500));
         for (int i = 0; i < 1000; i++) {
             client.send(thousandPushes);
-            client.send("LTRIM", "list", "0", "99999"); // limits the server's memory
+            client.send("LTRIM", "list", "0", lastIndex); // limits the server's memory
         }
         int pushes = 0;
         for (int i = 0; i < 1_001_000; i++) {

@@ -18,15 +18,6 @@ public final class CommandSpec {
     private static final Pattern SCRIPT_COMMANDS =
             Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
 
-    /** Common commands that reply with a status, a number or an ID, and are usually fast. */
-    private static final Set<String> SMALL_REPLY_COMMANDS = Set.of("""
-            set setnx setex psetex mset msetnx append setrange strlen setbit getbit incr incrby incrbyfloat decr decrby
-            del unlink exists touch type expire expireat pexpire pexpireat persist ttl pttl rename renamenx
-            hset hsetnx hmset hdel hincrby hincrbyfloat hlen hexists lpush lpushx rpush rpushx lset ltrim llen
-            sadd srem smove scard sismember pfadd geoadd xadd xack xdel xtrim xlen publish spublish
-            zadd zincrby zrem zremrangebylex zremrangebyrank zremrangebyscore zcard zcount zscore zrank zrevrank
-            """.strip().split("\\s", -1));
-
     private final CommandMetadata metadata;
     private final RoutingPolicy policy;
     private final List<KeySpec> keySpecs;
@@ -42,7 +33,6 @@ public final class CommandSpec {
     private final boolean singleChannel;
     private final boolean script;
     private final boolean scriptBySha;
-    private final boolean smallReply;
     private final boolean mayIncreaseMemory;
 
     CommandSpec(CommandMetadata metadata, RoutingPolicy policy) {
@@ -50,7 +40,6 @@ public final class CommandSpec {
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
         this.scriptBySha = script && metadata.name().startsWith("evalsha");
-        this.smallReply = SMALL_REPLY_COMMANDS.contains(metadata.name());
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.keyFinder = KeyFinder.of(metadata.name());
         this.numKeysRule = NumKeysRule.of(metadata.name());
@@ -143,18 +132,6 @@ public final class CommandSpec {
     /** Returns whether the command is EVALSHA or EVALSHA_RO. */
     public boolean callsScriptBySha() {
         return scriptBySha;
-    }
-
-    /** Returns whether the reply to a request is known to be small, whatever its keys contain. */
-    public boolean hasSmallReply(Request request) {
-        if (smallReply && request.argumentCount() > 3 && name().equals("set")) {
-            for (int i = 3; i < request.argumentCount(); i++) {
-                if (request.argumentEquals(i, "get")) {
-                    return false;
-                }
-            }
-        }
-        return smallReply;
     }
 
     /**

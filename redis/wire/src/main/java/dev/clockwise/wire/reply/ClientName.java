@@ -29,16 +29,12 @@ public record ClientName(String owner, long version) {
     }
 
     /**
-     * Returns the name of a connection whose replies the router is reading late, because of a slow client. The mark is a
-     * leading zero in the version, which every release parses as the same version.
+     * Returns whether a router of release 1.3 has marked this name, because it has stopped reading the connection for a
+     * slow client. The mark is a leading zero in the version. Later releases never stop reading.
      */
-    public String toDelayedString() {
-        return owner + VERSION_LABEL + "0" + version;
-    }
-
-    /** Returns whether a name has the mark of {@link #toDelayedString}. */
     static boolean isDelayed(String name) {
-        return name.equals(parse(name).toDelayedString());
+        ClientName parsed = parse(name);
+        return name.equals(parsed.owner + VERSION_LABEL + "0" + parsed.version);
     }
 
     public boolean hasVersion() {

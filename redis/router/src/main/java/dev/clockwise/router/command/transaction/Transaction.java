@@ -94,11 +94,6 @@ public final class Transaction {
         return body.bytes();
     }
 
-    /** Returns whether the size of the reply to EXEC depends on stored data. */
-    public boolean returnsData() {
-        return body.returnsData();
-    }
-
     /**
      * Returns whether EXEC needs dedicated connections, and so must run apart from the client's other commands. The error of
      * a script can leave stray bytes on a connection, and a scan cursor must be rewritten after a redirect.

@@ -21,7 +21,6 @@ final class TransactionBody {
 
     private long bytes;
     private int highestTargetDatabase;
-    private boolean returnsData;
 
     void addKeys(List<byte[]> added) {
         for (byte[] key : added) {
@@ -39,7 +38,6 @@ final class TransactionBody {
         addKeys(commandKeys);
         bytes += request.frame().readableBytes() + ENTRY_OVERHEAD_BYTES;
         highestTargetDatabase = Math.max(highestTargetDatabase, targetDatabase);
-        returnsData |= !command.spec().hasSmallReply(request);
         if (!command.session().reserveOrEvict(0)) {
             return false;
         }
@@ -71,10 +69,5 @@ final class TransactionBody {
     /** Returns the highest database that a queued MOVE or COPY names. */
     int highestTargetDatabase() {
         return highestTargetDatabase;
-    }
-
-    /** Returns whether a queued command has a reply of unknown size. */
-    boolean returnsData() {
-        return returnsData;
     }
 }

@@ -38,6 +38,10 @@ final class MetricsScrape {
         addProcessMetrics();
         addHealthMetrics();
         addClientMetrics();
+        clusters.stream()
+                .findFirst()
+                .ifPresent(any ->
+                        families.addAll(SpoolMetrics.of(any.cluster().listener().spool())));
         addTopologyMetrics();
         addMoveMetrics();
         addNodeMetrics();
@@ -147,7 +151,7 @@ final class MetricsScrape {
                         out.put(scrape.cluster().listener().clients().meter().throttleCount()));
         counter(
                 "clockwise_clients_evicted",
-                "Clients disconnected because the router was out of buffer memory.",
+                "Clients disconnected because the router was out of buffer memory or spool space.",
                 (scrape, out) ->
                         out.put(scrape.cluster().listener().clients().meter().evictionCount()));
         counter(

@@ -6,6 +6,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -15,18 +16,32 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a whole move while a slow client keeps the router from reading a source's replies. */
+/** Tests a whole move while a client has stopped reading its replies. */
 @Tag("long")
-class PausedConnectionMoveTest extends GatedRouterTestBase {
+class SlowClientMoveTest extends GatedRouterTestBase {
 
     private static final int COUNTERS = 30;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void moveKeepsTheWritesWhoseRepliesAreDelayed(boolean replicated) throws Exception {
+    void moveDoesNotWaitForAStalledClient(boolean replicated) throws Exception {
+        assertThat(moveAndCheckWrites(replicated, false))
+                .as("the mover has waited")
+                .isFalse();
+    }
+
+    /** A router of release 1.3 stops reading a connection for a slow client, and cannot replicate writes meanwhile. */
+    @Test
+    void replicatedMoveWaitsWhileAnOlderRouterMarksItsConnection() throws Exception {
+        assertThat(moveAndCheckWrites(true, true)).as("the mover has waited").isTrue();
+    }
+
+    /** Returns whether the mover has reported that it was waiting for a slow client. */
+    private boolean moveAndCheckWrites(boolean replicated, boolean withOlderRouter) throws Exception {
         if (replicated) {
             fleet.startReplicated(2, 2);
         } else {
@@ -39,8 +54,8 @@ class PausedConnectionMoveTest extends GatedRouterTestBase {
         GatedClient slow = newClient();
         slow.roundTrips("SETRANGE large 999999 x;");
         slow.stopReading();
-        // The replies beyond the limit fit in socket buffers, so the server cannot tell that they are unread.
-        slow.send(repeat(34, "GET large;") + "INCR {large}n;");
+        slow.send(repeat(60, "GET large;") + "INCR {large}n;");
+        TestClient olderRouter = fleet.add(fleet.server("a").connect());
 
         AtomicBoolean moverIsWaiting = new AtomicBoolean();
         MoveListener listener = new MoveListener() {
@@ -64,27 +79,30 @@ class PausedConnectionMoveTest extends GatedRouterTestBase {
                 writer.send(repeat(COUNTERS, "INCR n#;"));
                 return writer;
             });
+            network.advance(Duration.ofMillis(1));
             network.roundTrip();
-            slow.read(1);
-            if (moverIsWaiting.get()) {
-                slow.resumeReading();
+            if (withOlderRouter && !moverIsWaiting.get()) {
+                olderRouter.call("CLIENT SETNAME older,version:0"
+                        + router.fleet().table().version());
+            } else if (withOlderRouter) {
+                olderRouter.close();
             }
             Thread.sleep(2);
         }
         MoveFixture.assertOutcome(MoveOutcome.Status.MOVED, move.join());
-        // Without replication, a write is complete once the source has executed it.
-        assertThat(network.hasPausedConnection()).isEqualTo(!replicated);
+        assertThat(slow.spooledBytes()).isPositive();
 
         slow.resumeReading();
         network.idle(Duration.ofSeconds(1));
         assertThat(slow.replies())
                 .filteredOn(reply -> reply.startsWith("$1000000 "))
-                .hasSize(34);
+                .hasSize(60);
         for (GatedClient writer : writersByVersion.values()) {
             assertThat(writer.replies()).allMatch(reply -> reply.startsWith(":"));
         }
         GatedClient reader = newClient();
         reader.send(repeat(COUNTERS, "INCRBY n# 0;"));
         assertThat(reader.replies()).containsOnly(":" + writersByVersion.size());
+        return moverIsWaiting.get();
     }
 }

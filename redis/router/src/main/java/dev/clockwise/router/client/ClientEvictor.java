@@ -1,0 +1,84 @@
+package dev.clockwise.router.client;
+
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.Reason;
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.spool.Spool;
+import java.io.UncheckedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Disconnects a client for which the router has no room, and logs and counts that. Confined to its event loop. */
+public final class ClientEvictor {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+
+    private final ClientSession session;
+
+    ClientEvictor(ClientSession session) {
+        this.session = session;
+    }
+
+    /**
+     * Disconnects a client that uses too much memory. Sends it an error first, unless most of what it holds is replies
+     * that it has not read.
+     */
+    public void onOutOfMemory() {
+        MemoryBudget budget = session.loop().memory();
+        long usedBytes = session.memory().heldBytes() + session.memory().sharedBytes();
+        String reason = "is using " + usedBytes + " bytes, and the router is out of buffer memory (the limits are "
+                + budget.accountLimit() + " per client and " + budget.totalLimit() + " in total)";
+        String remedy = "use shorter pipelines, or raise -Xmx";
+        if (session.isClosed() || session.sink().pendingBytes() > usedBytes / 2) {
+            Spool spool = session.loop().spool();
+            abort(spool.isUsable() ? reason : reason + ", and " + spool.describeRefusal(), remedy);
+            return;
+        }
+        record(reason, remedy, session.inFlight());
+        ErrorPrefix prefix = session.inFlight() == 0 ? ErrorPrefix.OVERLOADED : ErrorPrefix.OUTCOMEUNKNOWN;
+        session.close();
+        RouterError error = prefix.error(Reason.LIMIT, "this client " + reason + ": closing the connection")
+                .withRemedy(remedy);
+        session.meter().recordRejection(session, error);
+        session.sink().writeReply(error.encode());
+        session.sink().close();
+    }
+
+    /** Disconnects a client whose reply fits neither in memory nor in the spool. */
+    void onReplyNotStored() {
+        abort(
+                "has a reply that does not fit in memory, and "
+                        + session.loop().spool().describeRefusal(),
+                "use shorter pipelines, raise -Xmx, or give the spool more room");
+    }
+
+    /** Disconnects a client to make room in the spool. */
+    void onSpoolFull() {
+        abort(
+                "has " + (session.memory().spooledBytes() >> 20)
+                        + " MiB of unread replies in the spool, which is full ("
+                        + (session.loop().spool().limitBytes() >> 20) + " MiB)",
+                "use shorter pipelines, or raise spool.size");
+    }
+
+    void onSpoolUnreadable(UncheckedIOException cause) {
+        abort("has lost a reply (" + cause.getMessage() + ")", "check the disk of spool.directory");
+    }
+
+    private void abort(String reason, String remedy) {
+        record(reason, remedy, session.inFlight() + session.sink().pendingReplies());
+        session.close();
+        session.sink().abort();
+    }
+
+    private void record(String reason, String remedy, int lostReplies) {
+        LOG.warn(
+                "disconnecting client {} at {}: it {}; {}",
+                session.id(),
+                session.sink().remoteAddress(),
+                reason,
+                remedy);
+        session.meter().evictions.add(session.isClosed() ? 0 : 1);
+        session.meter().recordLostReplies(session, lostReplies, "it was disconnected");
+    }
+}

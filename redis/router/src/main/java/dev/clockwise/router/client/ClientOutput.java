@@ -1,0 +1,131 @@
+package dev.clockwise.router.client;
+
+import static dev.clockwise.router.client.ReplyBacklog.CHUNK_BYTES;
+
+import dev.clockwise.router.io.OutputBuffer;
+import dev.clockwise.router.spool.SpooledBuffer;
+import io.netty.buffer.ByteBuf;
+import java.io.UncheckedIOException;
+
+/**
+ * Writes a client's replies to its channel. It keeps Netty's outbound queue short, because the buffers there cannot be
+ * spooled. All other output waits in the session's {@link ReplyBacklog}. Confined to the client's event loop.
+ */
+final class ClientOutput implements ReplyBacklog.Target {
+
+    /** The pending bytes at which the output stops being writable. */
+    private static final int HIGH_WATER_MARK_BYTES = 256 << 10;
+
+    /** The bytes after which draining pauses, so that the event loop can serve other clients. */
+    private static final int MAX_BYTES_PER_DRAIN = 1 << 20;
+
+    private final OutputBuffer output;
+    private final ClientSession session;
+    private final ReplyBacklog backlog;
+
+    /** Whether {@link #drain} is running or will run. */
+    private boolean draining;
+
+    ClientOutput(OutputBuffer output, ClientSession session) {
+        this.output = output;
+        this.session = session;
+        this.backlog = session.backlog();
+    }
+
+    /** Writes a reply or message, taking ownership of the buffer. See {@link ReplyBacklog#add}. */
+    void write(ByteBuf frame, boolean shared) {
+        if (backlog.isEmpty()
+                && frame.readableBytes() <= CHUNK_BYTES
+                && output.pendingBytes() < CHUNK_BYTES
+                && SpooledBuffer.in(frame) == null) {
+            output.add(frame);
+            return;
+        }
+        backlog.add(frame, shared);
+        if (!draining) {
+            draining = true;
+            drainBeforeFlush();
+        }
+    }
+
+    private void drainBeforeFlush() {
+        session.loop().writeBatcher().beforeFlush(this::drain);
+    }
+
+    /** Passes the backlog to the socket, until the socket accepts no more. */
+    private void drain() {
+        long transferredBytes = 0;
+        try {
+            while (!backlog.isEmpty() && transferredBytes < MAX_BYTES_PER_DRAIN && hasRoom()) {
+                transferredBytes += backlog.transferTo(this);
+            }
+        } catch (UncheckedIOException e) {
+            session.evictor().onSpoolUnreadable(e);
+            backlog.clear();
+        }
+        session.memory().update();
+        if (backlog.isEmpty()) {
+            draining = false;
+            session.loop().eventLoop().execute(session::resume);
+        } else if (transferredBytes < MAX_BYTES_PER_DRAIN) {
+            output.whenWritten(this::drainBeforeFlush);
+        } else {
+            session.loop().schedule(0, this::drain); // unlike a task, a timer runs only after the sockets are polled
+        }
+    }
+
+    /** Returns whether the backlog has an entry and Netty's queue has room for it, if necessary after a flush. */
+    private boolean hasRoom() {
+        if (output.pendingBytes() >= CHUNK_BYTES) {
+            output.flush(); // a failed write clears the backlog
+        }
+        return output.pendingBytes() < CHUNK_BYTES && !backlog.isEmpty();
+    }
+
+    @Override
+    public void add(ByteBuf bytes, int frames) {
+        output.addFrames(bytes, frames);
+    }
+
+    @Override
+    public void writeDirectly(ByteBuf bytes) {
+        output.writeDirectly(bytes);
+    }
+
+    @Override
+    public void whenWritten(Runnable callback) {
+        output.whenWritten(callback);
+    }
+
+    /** Runs a callback when all output so far, including the backlog, is written or discarded. */
+    void whenDrained(Runnable callback) {
+        if (backlog.isEmpty()) {
+            output.whenWritten(callback);
+        } else {
+            backlog.whenWritten(callback);
+        }
+    }
+
+    long pendingBytes() {
+        return output.pendingBytes() + backlog.bytes();
+    }
+
+    int pendingFrames() {
+        return output.pendingFrames() + backlog.frames();
+    }
+
+    long writtenBytes() {
+        return output.writtenBytes();
+    }
+
+    boolean isWritable() {
+        return backlog.isEmpty() ? output.isWritable() : pendingBytes() < HIGH_WATER_MARK_BYTES;
+    }
+
+    /** Discards the output that has not been passed to Netty. */
+    void clear() {
+        output.clear();
+        backlog.clear();
+        session.memory().update();
+    }
+}
