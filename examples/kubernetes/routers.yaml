@@ -35,7 +35,8 @@ spec:
           image: CLOCKWISE_IMAGE
           args: [up, -c, /etc/clockwise/server.yaml, --log, json]
           env: [{ name: CLOCKWISE_JAVA_OPTS, value: -Xmx256m }]
-          resources: { requests: { cpu: 1, memory: 768Mi }, limits: { memory: 768Mi } }
+          # The state volume holds the spool, of up to 4 GiB.
+          resources: { requests: { cpu: 1, memory: 768Mi, ephemeral-storage: 5Gi }, limits: { memory: 768Mi } }
           ports: [{ name: redis, containerPort: 7379 }, { name: admin, containerPort: 7070 }]
           livenessProbe: { httpGet: { path: /livez, port: admin, scheme: HTTPS }, initialDelaySeconds: 10, timeoutSeconds: 3 }
           readinessProbe: { httpGet: { path: /readyz, port: admin, scheme: HTTPS }, periodSeconds: 5, timeoutSeconds: 3 }

@@ -190,6 +190,32 @@ tests:
       - { alertname: ClockwiseCommandsRejected, eval_time: 16m, exp_alerts: [] }
   - interval: 1m
     input_series:
+      - { series: 'clockwise_replies_lost_total{cluster="cache"}', values: 0x9 900x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseRepliesLost, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseRepliesLost
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "Clients of cache have lost the replies to commands that were executed."
+              description: "The router's log names each client and the limit that it reached."
+      - { alertname: ClockwiseRepliesLost, eval_time: 16m, exp_alerts: [] }
+  - interval: 1m
+    input_series:
+      - { series: 'clockwise_spool_used_bytes{instance="r1"}', values: 400x9 600x9 }
+      - { series: 'clockwise_spool_limit_bytes{instance="r1"}', values: 1000x19 }
+    alert_rule_test:
+      - { alertname: ClockwiseSpoolFilling, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseSpoolFilling
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: r1 }
+            exp_annotations:
+              summary: "The spool of router r1 is more than half full."
+              description: "Clients read too slowly, and will be disconnected when it is full. The router's log names them."
+  - interval: 1m
+    input_series:
       - { series: 'clockwise_hot_keys{cluster="cache"}', values: 0x9 2x9 }
     alert_rule_test:
       - { alertname: ClockwiseHotKey, eval_time: 9m, exp_alerts: [] }

@@ -110,6 +110,20 @@ groups:
         annotations:
           summary: "A router of {{ $labels.cluster }} has rejected commands ({{ $labels.reason }})."
           description: "Run clockwise status, or read the router's log, for an example and the remedy."
+      - alert: ClockwiseRepliesLost
+        expr: sum by (cluster) (increase(clockwise_replies_lost_total[5m])) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Clients of {{ $labels.cluster }} have lost the replies to commands that were executed."
+          description: "The router's log names each client and the limit that it reached."
+      - alert: ClockwiseSpoolFilling
+        expr: clockwise_spool_used_bytes > clockwise_spool_limit_bytes / 2
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The spool of router {{ $labels.instance }} is more than half full."
+          description: "Clients read too slowly, and will be disconnected when it is full. The router's log names them."
       - alert: ClockwiseHotKey
         expr: max by (cluster) (clockwise_hot_keys) > 0
         for: 5m

@@ -24,7 +24,7 @@ final class RandomSchedule {
             episode.checkHarmless(new SecretRotation());
         }
         if (!testbed.options.release11() && random.nextInt(5) == 0) {
-            SlowReader.checkHarmless(episode, router());
+            SlowReader.checkHarmless(testbed, episode, router());
         }
         boolean hasDatabases = episode.initialRevision().topology().databases() > 1;
         if (random.nextInt(3) < (hasDatabases ? 2 : 1)) {

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client whose pipeline returns more than its router can buffer, and ends with a write, so that a node connection
- * must pause. The client reads slowly or not at all.
+ * A client whose pipeline returns more than fits in its router's memory, and ends with a write, so that the replies must
+ * be spooled. The client reads slowly, or stalls before it reads.
  */
 final class SlowReader implements Fault {
 
@@ -24,27 +24,44 @@ final class SlowReader implements Fault {
     private static final int MILLIS_PER_REPLY = 25;
 
     private final Machine router;
-    private final boolean reads;
+    private final boolean readsSteadily;
     private final String key = "slow:" + UUID.randomUUID();
     private final Thread thread = new Thread(this::runPipeline);
 
     /** The first line of each reply. */
     private final List<String> replies = new CopyOnWriteArrayList<>();
 
-    SlowReader(Machine router, boolean reads) {
+    SlowReader(Machine router, boolean readsSteadily) {
         this.router = router;
-        this.reads = reads;
+        this.readsSteadily = readsSteadily;
     }
 
-    /** Checks that slow readers alone fail no request, and that a client which keeps reading gets every reply. */
-    static void checkHarmless(Episode episode, Machine router) throws Exception {
-        SlowReader reader = new SlowReader(router, true);
-        episode.checkHarmless(reader, new SlowReader(router, false));
-        reader.thread.join();
-        assertThat(reader.replies)
-                .endsWith(":1")
-                .filteredOn(("$" + VALUE_BYTES)::equals)
-                .hasSize(READS);
+    /** Checks that slow readers alone fail no request, reach the spool, and get every reply. */
+    static void checkHarmless(Testbed testbed, Episode episode, Machine router) throws Exception {
+        double spooledBefore = readMetric(testbed, router, "clockwise_spool_written_bytes_total");
+        SlowReader[] readers = {new SlowReader(router, true), new SlowReader(router, false)};
+        episode.checkHarmless(readers);
+        for (SlowReader reader : readers) {
+            reader.thread.join();
+            assertThat(reader.replies)
+                    .endsWith(":1")
+                    .filteredOn(("$" + VALUE_BYTES)::equals)
+                    .hasSize(READS);
+        }
+        assertThat(readMetric(testbed, router, "clockwise_spool_written_bytes_total"))
+                .isGreaterThan(spooledBefore);
+        Testbed.await(
+                "an empty spool at " + router, () -> readMetric(testbed, router, "clockwise_spool_used_bytes") == 0);
+    }
+
+    private static double readMetric(Testbed testbed, Machine router, String name) throws IOException {
+        return testbed.queryAdmin(router, "/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override
@@ -58,11 +75,10 @@ final class SlowReader implements Fault {
             List<String> commands = new ArrayList<>(Collections.nCopies(READS, "GET " + key));
             commands.add("DEL " + key);
             RespCalls.sendAll(client, commands);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(readsSteadily ? 0 : READS * MILLIS_PER_REPLY));
             for (int i = 0; i < commands.size(); i++) {
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MILLIS_PER_REPLY));
-                if (reads) {
-                    replies.add(RespCalls.readReply(client).lines().findFirst().orElseThrow());
-                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(readsSteadily ? MILLIS_PER_REPLY : 0));
+                replies.add(RespCalls.readReply(client).lines().findFirst().orElseThrow());
             }
         } catch (IOException routerIsDown) {
             replies.add("-" + routerIsDown);
@@ -78,6 +94,6 @@ final class SlowReader implements Fault {
 
     @Override
     public String toString() {
-        return (reads ? "slow" : "stalled") + " reader at " + router;
+        return (readsSteadily ? "slow" : "stalled") + " reader at " + router;
     }
 }

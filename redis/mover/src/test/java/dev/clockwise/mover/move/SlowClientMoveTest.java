@@ -11,7 +11,9 @@ import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,7 +57,10 @@ class SlowClientMoveTest extends GatedRouterTestBase {
         slow.roundTrips("SETRANGE large 999999 x;");
         slow.stopReading();
         slow.send(repeat(60, "GET large;") + "INCR {large}n;");
-        TestClient olderRouter = fleet.add(fleet.server("a").connect());
+        List<TestClient> olderRouter = new ArrayList<>();
+        for (String node : withOlderRouter ? fleet.runningNodes() : List.<String>of()) {
+            olderRouter.add(fleet.add(fleet.server(node).connect()));
+        }
 
         AtomicBoolean moverIsWaiting = new AtomicBoolean();
         MoveListener listener = new MoveListener() {
@@ -81,11 +86,10 @@ class SlowClientMoveTest extends GatedRouterTestBase {
             });
             network.advance(Duration.ofMillis(1));
             network.roundTrip();
-            if (withOlderRouter && !moverIsWaiting.get()) {
-                olderRouter.call("CLIENT SETNAME older,version:0"
+            String mark = moverIsWaiting.get() ? "" : "0";
+            for (TestClient connection : olderRouter) {
+                connection.call("CLIENT SETNAME older,version:" + mark
                         + router.fleet().table().version());
-            } else if (withOlderRouter) {
-                olderRouter.close();
             }
             Thread.sleep(2);
         }

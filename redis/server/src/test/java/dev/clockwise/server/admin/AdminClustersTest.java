@@ -170,7 +170,8 @@ class AdminClustersTest {
                 .lines()
                 .filter(line -> line.startsWith("clockwise_")
                         && !line.startsWith("clockwise_build_info{")
-                        && !line.startsWith("clockwise_loop_answers{"))
+                        && !line.startsWith("clockwise_loop_answers{")
+                        && !line.startsWith("clockwise_spool_"))
                 .toList();
         assertThat(samples)
                 .allMatch(line -> line.matches("\\w+\\{(.*,)?cluster=\"(sessions|cache)\"[,}].*"))

@@ -71,7 +71,7 @@ class MonitoringExamplesTest {
                 assertThat(client.call("SET key value")).isEqualTo("+OK\r\n");
             }
             assertThat(distinctMatches(
-                            "(?m)^(clockwise_\\w+)\\{", router.get("/metrics").body()))
+                            "(?m)^(clockwise_\\w+)[{ ]", router.get("/metrics").body()))
                     .containsAll(referencedMetrics);
         });
     }

@@ -11,6 +11,7 @@ import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.spool.SpoolOptions;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.document.DocumentException;
@@ -47,6 +48,8 @@ class ServerDocumentTest {
         assertThat(admin.tls())
                 .isEqualTo(new PemFiles(Path.of("/etc/clockwise/admin.crt"), Path.of("/etc/clockwise/admin.key")));
         assertThat(document.threads()).isEqualTo(2);
+        assertThat(document.spool())
+                .isEqualTo(SpoolOptions.of(Path.of("/etc/clockwise/spool")).withMaxBytes(8L << 30));
         assertThat(document.drainTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(document.clusters()).extracting(ClusterSettings::name).containsExactly("sessions", "cache");
         ClusterSettings cluster = document.clusters().get(0);
@@ -119,6 +122,7 @@ class ServerDocumentTest {
         assertThat(admin.tokens()).isEmpty();
         assertThat(document.drainTimeout()).isEqualTo(Duration.ofSeconds(5));
         assertThat(document.threads()).isBetween(1, 8);
+        assertThat(document.spool()).isEqualTo(SpoolOptions.of(StateDirectory.path()));
         ClusterSettings cluster = document.clusters().get(0);
         assertThat(cluster.listenAddress().getPort()).isEqualTo(7379);
         assertThat(cluster.listenAddress().getAddress().isLoopbackAddress()).isTrue();
@@ -143,10 +147,12 @@ class ServerDocumentTest {
         ServerDocument document = ServerDocument.parse("""
                 clockwise: 1
                 admin: off
+                spool: off
                 clusters:
                   - { name: a, topology: t, listen: "[::1]:0", checks: { period: off }, limits: { rate: none, idle: none } }
                 """, FILE);
         assertThat(document.admin()).isNull();
+        assertThat(document.spool()).isNull();
         ClusterSettings cluster = document.clusters().get(0);
         assertThat(cluster.healthChecks().period()).isNull();
         assertThat(cluster.limits().maxCommandsPerSecond()).isZero();

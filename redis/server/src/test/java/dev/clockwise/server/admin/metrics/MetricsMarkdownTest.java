@@ -35,7 +35,7 @@ class MetricsMarkdownTest {
             `jvm_buffer_pool_…` and `process_…` metrics. [Monitoring](../guides/monitoring.md) covers dashboards and alerts.
 
             Names that end in `_total` are counters, `clockwise_reply_seconds` is a histogram, and all others are gauges.
-            Every metric has the label `cluster`, except for `clockwise_build_info` and `clockwise_loop_answers`.
+            Every metric has the label `cluster`, except for `clockwise_build_info`, `clockwise_loop_answers` and `clockwise_spool_…`.
 
             | Name | Other labels | Description |
             |---|---|---|
@@ -109,7 +109,7 @@ class MetricsMarkdownTest {
         String sample = metric.group(4);
         String type =
                 name.endsWith("_total") ? "counter" : name.equals("clockwise_reply_seconds") ? "histogram" : "gauge";
-        boolean isProcessWide = name.equals("clockwise_build_info") || name.equals("clockwise_loop_answers");
+        boolean isProcessWide = name.matches("clockwise_(build_info|loop_answers|spool_.*)");
         assertThat(metric.group(3)).as("type of %s", name).isEqualTo(type);
         assertThat(sample.contains("cluster=\""))
                 .as("%s has a cluster label", name)
