@@ -216,6 +216,21 @@ tests:
               description: "Clients read too slowly, and will be disconnected when it is full. The router's log names them."
   - interval: 1m
     input_series:
+      - { series: 'clockwise_spool_write_failures_total{instance="r1"}', values: 0x9 1x19 }
+      - { series: 'clockwise_spool_limit_bytes{instance="r1"}', values: 1000x9 0x19 }
+      - { series: 'clockwise_spool_write_failures_total{instance="spool-off"}', values: 0x29 }
+      - { series: 'clockwise_spool_limit_bytes{instance="spool-off"}', values: 0x29 }
+    alert_rule_test:
+      - { alertname: ClockwiseSpoolUnwritable, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseSpoolUnwritable
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: r1 }
+            exp_annotations:
+              summary: "Router r1 cannot write to its spool."
+              description: "Slow clients can lose replies. The router's log gives the directory and the reason."
+  - interval: 1m
+    input_series:
       - { series: 'clockwise_hot_keys{cluster="cache"}', values: 0x9 2x9 }
     alert_rule_test:
       - { alertname: ClockwiseHotKey, eval_time: 9m, exp_alerts: [] }

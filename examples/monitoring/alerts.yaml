@@ -124,6 +124,15 @@ groups:
         annotations:
           summary: "The spool of router {{ $labels.instance }} is more than half full."
           description: "Clients read too slowly, and will be disconnected when it is full. The router's log names them."
+      - alert: ClockwiseSpoolUnwritable
+        expr: >-
+          increase(clockwise_spool_write_failures_total[5m]) > 0
+          or (clockwise_spool_write_failures_total > 0 and clockwise_spool_limit_bytes == 0)
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Router {{ $labels.instance }} cannot write to its spool."
+          description: "Slow clients can lose replies. The router's log gives the directory and the reason."
       - alert: ClockwiseHotKey
         expr: max by (cluster) (clockwise_hot_keys) > 0
         for: 5m

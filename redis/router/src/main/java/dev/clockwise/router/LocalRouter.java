@@ -184,7 +184,9 @@ public final class LocalRouter implements AutoCloseable {
     private static Channel listen(EventLoops loops, RedisRouter router, ClientPolicy clientPolicy) {
         FleetLoop loop = router.fleet().controlLoop();
         RedisCommands commands = router.newCommandHandler(loop, clientPolicy);
-        ChannelFuture bound = new ServerBootstrap()
+        ServerBootstrap bootstrap = new ServerBootstrap();
+        loops.limitUnsentOutput(bootstrap);
+        ChannelFuture bound = bootstrap
                 .group(loops.group())
                 .channelFactory(() -> loops.newServerChannel(NetUtil.LOCALHOST4))
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)

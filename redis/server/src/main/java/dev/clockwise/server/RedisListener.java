@@ -3,9 +3,11 @@ package dev.clockwise.server;
 import dev.clockwise.inspect.PresenceAnnouncer;
 import dev.clockwise.inspect.StaleValueMonitor;
 import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.command.session.ClientRegistry;
+import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLog;
 import dev.clockwise.router.hot.KeySampleSink;
@@ -93,6 +95,7 @@ public final class RedisListener implements AutoCloseable {
         filter = new ClientFilter(options.clients(), descriptors, acceptor.rejections());
         ServerBootstrap bootstrap = new ServerBootstrap();
         threads.loops().enableKeepAlive(bootstrap);
+        threads.loops().limitUnsentOutput(bootstrap);
         ChannelFuture bound = bootstrap
                 .group(threads.loops().group())
                 .channelFactory(
@@ -285,11 +288,26 @@ public final class RedisListener implements AutoCloseable {
             return;
         }
         await(channel.close());
+        if (draining) {
+            recordUndeliveredReplies();
+        }
         presenceAnnouncer.close();
         router.close();
         if (ownsThreads) {
             threads.close();
         }
+    }
+
+    private void recordUndeliveredReplies() {
+        List<Future<?>> recorded = new ArrayList<>();
+        for (RedisClient client : clients().all()) {
+            ClientSession session = client.session();
+            recorded.add(session.loop()
+                    .eventLoop()
+                    .submit(() -> session.recordUndeliveredReplies(
+                            "the router stopped before it had read them; raise drain")));
+        }
+        recorded.forEach(RedisListener::await);
     }
 
     private static void await(Future<?> future) {

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -137,6 +138,19 @@ class ListenerLimitsTest {
         await().until(() -> router.count(RejectionReason.OUTPUT) == 1);
         await().until(() -> router.listener().clients().all().size() == 1);
         assertThat(client.call("PING")).isEqualTo("+PONG\r\n");
+    }
+
+    @Test
+    @Tag("long")
+    void repliesThatAreUnreadAtTheEndOfTheDrainAreReportedAsLost() throws Exception {
+        ServedRouter router = ServedRouter.startOnNewNodes(fleet, "");
+        TestClient client = router.openClient();
+        client.call("SETRANGE large 999999 x");
+        client.send(("GETEX large\r\n".repeat(30) + "DEL large\r\n").getBytes(StandardCharsets.US_ASCII));
+        TestClient other = router.openClient();
+        await().until(() -> other.call("EXISTS large").equals(":0\r\n"));
+        router.server().drain(Duration.ofMillis(100));
+        assertThat(router.listener().clients().meter().lostReplyCount()).isBetween(20L, 31L);
     }
 
     @Test

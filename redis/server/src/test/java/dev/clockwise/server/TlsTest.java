@@ -1,5 +1,8 @@
 package dev.clockwise.server;
 
+import static dev.clockwise.server.TestTls.TLS_DIRECTORY;
+import static dev.clockwise.server.TestTls.TLS_FIELDS;
+import static dev.clockwise.server.TestTls.connect;
 import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +18,6 @@ import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,14 +26,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.security.interfaces.EdECPublicKey;
 import java.util.List;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,35 +37,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a TLS listener, including certificate reloading and clients that do not use TLS. */
 class TlsTest {
 
-    private static final Path TLS_DIRECTORY =
-            Path.of("src", "test", "resources", "tls").toAbsolutePath();
-    private static final String TLS_FIELDS = ", tls: { certificate: " + TLS_DIRECTORY.resolve("server.crt") + ", key: "
-            + TLS_DIRECTORY.resolve("server.key") + " }";
-
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
-
-    /** Connects and completes the handshake, trusting only the given certificate. */
-    private static SSLSocket connect(int port, String certificate, String... protocols) throws Exception {
-        KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
-        trustStore.load(null);
-        trustStore.setCertificateEntry(
-                "server",
-                CertificateFactory.getInstance("X.509")
-                        .generateCertificate(
-                                new ByteArrayInputStream(Files.readAllBytes(TLS_DIRECTORY.resolve(certificate)))));
-        TrustManagerFactory trustManagerFactory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trustManagerFactory.init(trustStore);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trustManagerFactory.getTrustManagers(), null);
-        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
-        if (protocols.length > 0) {
-            socket.setEnabledProtocols(protocols);
-        }
-        socket.startHandshake();
-        return socket;
-    }
 
     @Test
     void supportsTls12And13() throws Exception {

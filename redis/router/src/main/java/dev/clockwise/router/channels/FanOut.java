@@ -37,6 +37,9 @@ final class FanOut {
         SharedMessage[] copies = new SharedMessage[2];
         try {
             for (Subscriptions subscriber : subscribers) {
+                if (subscriber.session().isClosing()) {
+                    continue;
+                }
                 boolean resp3 = subscriber.protocol() == RedisProtocol.RESP3;
                 int index = resp3 ? 1 : 0;
                 if (copies[index] == null) {

@@ -196,10 +196,6 @@ public final class Subscriptions {
 
     /** Writes a message to the client, taking ownership of the buffer. See {@link ClientSession#writeMessage}. */
     void deliver(ByteBuf message, boolean shared) {
-        if (session.isClosing()) {
-            message.release();
-            return;
-        }
         session.writeMessage(message, shared);
         long pendingBytes = session.sink().pendingBytes();
         if (pendingBytes > HARD_LIMIT_BYTES || isSlow(pendingBytes)) {
@@ -209,6 +205,8 @@ public final class Subscriptions {
                     session.id(),
                     session.sink().remoteAddress(),
                     pendingBytes);
+            session.recordUndeliveredReplies(
+                    "it has exceeded the limit for subscribers; use a separate connection for Pub/Sub");
             unsubscribeAll(() -> {});
             session.sink().abort();
         }

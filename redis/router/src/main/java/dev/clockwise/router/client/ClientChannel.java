@@ -121,7 +121,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
         if (outputClosed) {
             reply.release();
         } else {
-            output.write(reply, false);
+            output.writeReply(reply);
         }
     }
 
@@ -130,7 +130,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
         if (lingering || outputClosed) {
             message.release();
         } else {
-            output.write(message, shared);
+            output.writeMessage(message, shared);
         }
     }
 

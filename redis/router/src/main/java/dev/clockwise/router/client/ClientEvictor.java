@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 public final class ClientEvictor {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
+    private static final String UNREAD_REPLIES_REMEDY =
+            "read replies sooner, check spool.size and spool.directory, or raise -Xmx";
+
     private final ClientSession session;
 
     ClientEvictor(ClientSession session) {
@@ -31,7 +34,7 @@ public final class ClientEvictor {
         String remedy = "use shorter pipelines, or raise -Xmx";
         if (session.isClosed() || session.sink().pendingBytes() > usedBytes / 2) {
             Spool spool = session.loop().spool();
-            abort(spool.isUsable() ? reason : reason + ", and " + spool.describeRefusal(), remedy);
+            abort(spool.isUsable() ? reason : reason + ", and " + spool.describeRefusal(), UNREAD_REPLIES_REMEDY);
             return;
         }
         record(reason, remedy, session.inFlight());
@@ -49,7 +52,15 @@ public final class ClientEvictor {
         abort(
                 "has a reply that does not fit in memory, and "
                         + session.loop().spool().describeRefusal(),
-                "use shorter pipelines, raise -Xmx, or give the spool more room");
+                UNREAD_REPLIES_REMEDY);
+    }
+
+    /** Disconnects a client that has hung after sending a pipeline which occupies much of the memory. */
+    void onIdleWithRequests() {
+        abort(
+                "has neither read nor sent anything for 10 s, while " + (session.requestBytes() >> 20)
+                        + " MiB of its commands are waiting and memory is short",
+                "use shorter pipelines, or raise -Xmx");
     }
 
     /** Disconnects a client to make room in the spool. */
@@ -58,7 +69,7 @@ public final class ClientEvictor {
                 "has " + (session.memory().spooledBytes() >> 20)
                         + " MiB of unread replies in the spool, which is full ("
                         + (session.loop().spool().limitBytes() >> 20) + " MiB)",
-                "use shorter pipelines, or raise spool.size");
+                "read replies sooner, or raise spool.size");
     }
 
     void onSpoolUnreadable(UncheckedIOException cause) {

@@ -105,7 +105,7 @@ public final class ClientMemory {
      * reply, if it fits neither in memory nor in the spool.
      *
      * <p>A reply that must wait is spooled if the client would otherwise hold more memory than remains spare. That
-     * leaves room for the replies of the clients that keep up.
+     * leaves room for the replies of the clients that keep up. A full spool is used only if the memory is full too.
      */
     @Nullable
     ByteBuf store(ByteBuf reply, boolean mustWait) {
@@ -113,8 +113,9 @@ public final class ClientMemory {
             return reply;
         }
         int bytes = reply.readableBytes();
-        boolean prefersSpool =
-                mustWait && replyMemoryBytes() + bytes > Math.max(MIN_UNREAD_LIMIT_BYTES, budget.spareBytes());
+        boolean prefersSpool = mustWait
+                && replyMemoryBytes() + bytes > Math.max(MIN_UNREAD_LIMIT_BYTES, budget.spareBytes())
+                && spool.hasRoomFor(bytes);
         if (!prefersSpool && tryReserveSpoolable(bytes)) {
             return reply;
         }
@@ -152,7 +153,7 @@ public final class ClientMemory {
      */
     void setStalled(boolean stalled) {
         spoolAccount.setStalled(stalled);
-        if (stalled && budget.spareBytes() < budget.maxSpareBytes() / 2 && spool.isUsable()) {
+        if (stalled && budget.isShort() && spool.isUsable() && spool.hasRoomFor(spoolableBytes())) {
             spoolSome();
         }
     }

@@ -6,18 +6,21 @@ import dev.clockwise.router.io.OutputBuffer;
 import dev.clockwise.router.spool.SpooledBuffer;
 import io.netty.buffer.ByteBuf;
 import java.io.UncheckedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a client's replies to its channel. It keeps Netty's outbound queue short, because the buffers there cannot be
  * spooled. All other output waits in the session's {@link ReplyBacklog}. Confined to the client's event loop.
  */
 final class ClientOutput implements ReplyBacklog.Target {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientOutput.class);
 
     /** The pending bytes at which the output stops being writable. */
     private static final int HIGH_WATER_MARK_BYTES = 256 << 10;
 
-    /** The bytes after which draining pauses, so that the event loop can serve other clients. */
-    private static final int MAX_BYTES_PER_DRAIN = 1 << 20;
+    /** The spooled bytes after which draining pauses, so that the event loop can serve other clients. */
+    private static final int MAX_SPOOLED_BYTES_PER_DRAIN = 1 << 20;
 
     private final OutputBuffer output;
     private final ClientSession session;
@@ -32,16 +35,38 @@ final class ClientOutput implements ReplyBacklog.Target {
         this.backlog = session.backlog();
     }
 
-    /** Writes a reply or message, taking ownership of the buffer. See {@link ReplyBacklog#add}. */
-    void write(ByteBuf frame, boolean shared) {
-        if (backlog.isEmpty()
-                && frame.readableBytes() <= CHUNK_BYTES
-                && output.pendingBytes() < CHUNK_BYTES
-                && SpooledBuffer.in(frame) == null) {
-            output.add(frame);
-            return;
+    /** Writes a reply, taking ownership of the buffer. */
+    void writeReply(ByteBuf reply) {
+        if (skipsBacklog(reply)) {
+            output.add(reply);
+        } else {
+            backlog.addReply(reply);
+            startDraining();
         }
-        backlog.add(frame, shared);
+    }
+
+    /** Writes a Pub/Sub message, taking ownership of the buffer. See {@link ReplyBacklog#addMessage}. */
+    void writeMessage(ByteBuf message, boolean shared) {
+        if (skipsBacklog(message)) {
+            output.add(message);
+        } else {
+            backlog.addMessage(message, shared);
+            startDraining();
+        }
+    }
+
+    private boolean skipsBacklog(ByteBuf frame) {
+        if (!backlog.isEmpty() || frame.readableBytes() > CHUNK_BYTES || SpooledBuffer.in(frame) != null) {
+            return false;
+        }
+        // A longer queue saves system calls, but a stalled client would keep it in memory.
+        long queuedBytes = output.pendingBytes();
+        return queuedBytes < CHUNK_BYTES
+                || (queuedBytes < HIGH_WATER_MARK_BYTES
+                        && !session.loop().memory().isShort());
+    }
+
+    private void startDraining() {
         if (!draining) {
             draining = true;
             drainBeforeFlush();
@@ -54,20 +79,25 @@ final class ClientOutput implements ReplyBacklog.Target {
 
     /** Passes the backlog to the socket, until the socket accepts no more. */
     private void drain() {
-        long transferredBytes = 0;
+        long spooledBytes = 0;
         try {
-            while (!backlog.isEmpty() && transferredBytes < MAX_BYTES_PER_DRAIN && hasRoom()) {
-                transferredBytes += backlog.transferTo(this);
+            output.flush();
+            while (!backlog.isEmpty() && spooledBytes < MAX_SPOOLED_BYTES_PER_DRAIN && hasRoom()) {
+                boolean isSpooled = backlog.isNextSpooled();
+                int transferred = backlog.transferTo(this);
+                spooledBytes += isSpooled ? transferred : 0;
             }
         } catch (UncheckedIOException e) {
             session.evictor().onSpoolUnreadable(e);
-            backlog.clear();
+        } catch (RuntimeException | OutOfMemoryError e) { // must not end the flush of the loop's other channels
+            LOG.error("unexpected router error while writing to client {}", session.id(), e);
+            session.sink().abort();
         }
         session.memory().update();
         if (backlog.isEmpty()) {
             draining = false;
             session.loop().eventLoop().execute(session::resume);
-        } else if (transferredBytes < MAX_BYTES_PER_DRAIN) {
+        } else if (spooledBytes < MAX_SPOOLED_BYTES_PER_DRAIN) {
             output.whenWritten(this::drainBeforeFlush);
         } else {
             session.loop().schedule(0, this::drain); // unlike a task, a timer runs only after the sockets are polled
@@ -83,8 +113,8 @@ final class ClientOutput implements ReplyBacklog.Target {
     }
 
     @Override
-    public void add(ByteBuf bytes, int frames) {
-        output.addFrames(bytes, frames);
+    public void add(ByteBuf bytes, int replies) {
+        output.addFrames(bytes, replies);
     }
 
     @Override
@@ -111,7 +141,7 @@ final class ClientOutput implements ReplyBacklog.Target {
     }
 
     int pendingFrames() {
-        return output.pendingFrames() + backlog.frames();
+        return output.pendingFrames() + backlog.replyCount();
     }
 
     long writtenBytes() {

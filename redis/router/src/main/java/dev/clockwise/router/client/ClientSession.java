@@ -113,6 +113,7 @@ public final class ClientSession {
             flow.onBatchStart();
             handler.onBatchStart();
         }
+        stalls.onInput();
         requests.add(bytes);
         serveRequests();
     }
@@ -168,6 +169,12 @@ public final class ClientSession {
 
     private void onStallPoll() {
         memory.setStalled(stalls.isStalledForLong());
+        // Requests cannot be spooled, and would narrow the windows of the other clients indefinitely.
+        if (stalls.isIdle()
+                && requestBytes()
+                        > Math.max(loop.memory().spareBytes(), loop.memory().backlogLimit())) {
+            evictor.onIdleWithRequests();
+        }
         serveRequests();
     }
 
@@ -313,8 +320,10 @@ public final class ClientSession {
     }
 
     /** Logs and counts the replies that the client loses if the caller now aborts its connection. */
-    public void recordUndeliveredReplies() {
-        meter.recordLostReplies(this, inFlight() + sink.pendingReplies(), "it was disconnected");
+    public void recordUndeliveredReplies(String cause) {
+        // Only the backlog tells replies from messages.
+        meter.recordLostReplies(
+                this, inFlight() + (isSubscribed() ? backlog.replyCount() : sink.pendingReplies()), cause);
     }
 
     /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */

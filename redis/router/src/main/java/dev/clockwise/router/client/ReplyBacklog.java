@@ -6,8 +6,9 @@ import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * The replies and Pub/Sub messages that are ready for a client, in order, until its socket can take them. Unlike the
@@ -22,8 +23,8 @@ public final class ReplyBacklog {
 
     /** Receives the output that leaves the backlog. */
     public interface Target {
-        /** Takes ownership of a buffer in which the given number of frames end. */
-        void add(ByteBuf bytes, int frames);
+        /** Takes ownership of a buffer in which the given number of replies end. */
+        void add(ByteBuf bytes, int replies);
 
         /** Writes as much of a buffer as is possible without keeping a reference to it, and skips those bytes. */
         default void writeDirectly(ByteBuf bytes) {}
@@ -44,11 +45,12 @@ public final class ReplyBacklog {
     private static final class Entry {
         ByteBuf bytes;
         Kind kind;
-        int frames = 1;
 
-        /** Runs when this entry has been written or discarded. */
-        @Nullable
-        Runnable callback;
+        /** The number of replies in this entry, excluding messages. */
+        int replies;
+
+        /** These run when this entry has been written or discarded. */
+        List<Runnable> callbacks = List.of();
 
         Entry(ByteBuf bytes, Kind kind) {
             this.bytes = bytes;
@@ -60,7 +62,7 @@ public final class ReplyBacklog {
     private final ReplyUsage usage = new ReplyUsage();
     private long sharedBytes;
     private long bytes;
-    private int frames;
+    private int replies;
 
     ReplyBacklog() {}
 
@@ -73,9 +75,9 @@ public final class ReplyBacklog {
         return bytes;
     }
 
-    /** Returns the number of replies and messages. A batch counts in full until all of it has left the backlog. */
-    public int frames() {
-        return frames;
+    /** Returns the number of replies, excluding messages. A batch counts in full until all of it has left the backlog. */
+    public int replyCount() {
+        return replies;
     }
 
     long memoryBytes() {
@@ -90,11 +92,21 @@ public final class ReplyBacklog {
         return usage.spooledBytes();
     }
 
-    /** Appends a reply or message, taking ownership of the buffer. {@code shared} says that other clients have it too. */
-    public void add(ByteBuf frame, boolean shared) {
+    /** Appends a reply, taking ownership of the buffer. */
+    public void addReply(ByteBuf reply) {
+        add(reply, false);
+        entries.getLast().replies++;
+        replies++;
+    }
+
+    /** Appends a Pub/Sub message, taking ownership of the buffer. {@code shared} says that other clients have it too. */
+    void addMessage(ByteBuf message, boolean shared) {
+        add(message, shared);
+    }
+
+    private void add(ByteBuf frame, boolean shared) {
         int length = frame.readableBytes();
         bytes += length;
-        frames++;
         if (shared) {
             append(new Entry(frame, Kind.SHARED));
         } else if (length > OutputBuffer.MAX_COPY_BYTES || SpooledBuffer.in(frame) != null) {
@@ -110,7 +122,6 @@ public final class ReplyBacklog {
         if (last != null && last.kind == Kind.BATCH && last.bytes.maxWritableBytes() >= frame.readableBytes()) {
             usage.remove(last.bytes);
             usage.add(last.bytes.writeBytes(frame));
-            last.frames++;
         } else {
             ByteBuf batch = ByteBufAllocator.DEFAULT.ioBuffer(frame.readableBytes(), CHUNK_BYTES);
             append(new Entry(batch.writeBytes(frame), Kind.BATCH));
@@ -126,16 +137,16 @@ public final class ReplyBacklog {
         }
     }
 
+    /** Returns whether the next bytes must be read from the spool. The backlog must not be empty. */
+    boolean isNextSpooled() {
+        return SpooledBuffer.in(entries.getFirst().bytes) != null;
+    }
+
     /** Runs a callback when the last entry has been written or discarded. The backlog must not be empty. */
     void whenWritten(Runnable callback) {
         Entry last = entries.getLast();
-        Runnable earlier = last.callback;
-        last.callback = earlier == null
-                ? callback
-                : () -> {
-                    earlier.run();
-                    callback.run();
-                };
+        last.callbacks = last.callbacks.isEmpty() ? new ArrayList<>(1) : last.callbacks;
+        last.callbacks.add(callback);
     }
 
     /**
@@ -149,7 +160,7 @@ public final class ReplyBacklog {
         ByteBuf source = first.bytes;
         int before = source.readableBytes();
         ByteBuf piece;
-        if (SpooledBuffer.in(source) == null && ReadBuffers.retainedBytes(source) <= 2 * CHUNK_BYTES) {
+        if (!isNextSpooled() && ReadBuffers.retainedBytes(source) <= 2 * CHUNK_BYTES) {
             piece = source.readRetainedSlice(before);
         } else {
             target.writeDirectly(source);
@@ -162,9 +173,9 @@ public final class ReplyBacklog {
         if (isLastPiece) {
             removeFirst();
         }
-        target.add(piece, isLastPiece ? first.frames : 0);
-        if (isLastPiece && first.callback != null) {
-            target.whenWritten(first.callback);
+        target.add(piece, isLastPiece ? first.replies : 0);
+        if (isLastPiece) {
+            first.callbacks.forEach(target::whenWritten);
         }
         return transferred;
     }
@@ -177,7 +188,7 @@ public final class ReplyBacklog {
             usage.remove(entry.bytes);
         }
         bytes -= entry.bytes.readableBytes();
-        frames -= entry.frames;
+        replies -= entry.replies;
         entry.bytes.release();
         return entry;
     }
@@ -197,10 +208,7 @@ public final class ReplyBacklog {
     /** Discards all entries, and runs their callbacks. */
     public void clear() {
         while (!entries.isEmpty()) {
-            Runnable callback = removeFirst().callback;
-            if (callback != null) {
-                callback.run();
-            }
+            removeFirst().callbacks.forEach(Runnable::run);
         }
     }
 }

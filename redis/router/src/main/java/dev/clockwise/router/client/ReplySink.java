@@ -27,7 +27,7 @@ public interface ReplySink {
         return 0;
     }
 
-    /** Returns the number of replies and messages in the {@link #pendingBytes}. */
+    /** Returns the approximate number of replies in the {@link #pendingBytes}. A few messages may count too. */
     default int pendingReplies() {
         return 0;
     }

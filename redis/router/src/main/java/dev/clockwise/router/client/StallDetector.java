@@ -15,21 +15,25 @@ final class StallDetector {
 
     /**
      * The time without progress after which a client's replies are the first to give way. Sockets report progress in
-     * steps of a megabyte or more, so a steady reader on a slow link often exceeds {@link #STALL_NANOS}.
+     * large steps, so a steady reader on a slow link can exceed {@link #STALL_NANOS}.
      */
     private static final long LONG_STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final FleetLoop loop;
     private final ReplySink sink;
     private final Runnable onPoll;
     private long writtenBytes = Long.MIN_VALUE;
     private long lastProgressNanos;
+    private long lastInputNanos;
     private boolean pollScheduled;
 
     StallDetector(FleetLoop loop, ReplySink sink, Runnable onPoll) {
         this.loop = loop;
         this.sink = sink;
         this.onPoll = onPoll;
+        this.lastInputNanos = loop.nanoTime();
     }
 
     /** Schedules one call of {@code onPoll}, unless one is already scheduled. */
@@ -49,6 +53,18 @@ final class StallDetector {
 
     boolean isStalledForLong() {
         return nanosSinceProgress() >= LONG_STALL_NANOS;
+    }
+
+    /** Called when data arrives from the client. */
+    void onInput() {
+        if (pollScheduled) {
+            lastInputNanos = loop.nanoTime();
+        }
+    }
+
+    /** Returns whether the client has neither read nor sent anything for ten seconds. */
+    boolean isIdle() {
+        return nanosSinceProgress() >= IDLE_NANOS && loop.nanoTime() - lastInputNanos >= IDLE_NANOS;
     }
 
     private long nanosSinceProgress() {

@@ -9,6 +9,7 @@ import dev.clockwise.router.io.WriteBatcher;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.spool.Spool;
+import dev.clockwise.router.spool.SpooledBuffer;
 import dev.clockwise.wire.Limits;
 import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
@@ -200,7 +201,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
         try {
             for (ByteBuf frame = replyGuard.readReply(unread); frame != null; frame = replyGuard.readReply(unread)) {
-                clearUsage(); // from now on, the reply is charged to its client
                 onFrame(frame);
             }
         } catch (ProtocolException e) {
@@ -209,7 +209,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (partial != null && !closed) {
             partial.consume(unread);
         }
-        long frameBytes = reader.minFrameBytes() + (partial == null ? 0 : partial.spooledBytes());
+        long frameBytes = reader.minFrameBytes() + (partial == null ? 0 : partial.storedBytes());
         if (frameBytes > maxReplyBytes || (frameBytes > memory.backlogLimit() && listener.isReplyAbandoned())) {
             discardReply(memory.replyTooLargeError());
         }
@@ -220,6 +220,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         PartialReply started = partial;
         partial = null;
         ByteBuf whole = started == null ? frame : started.complete(frame);
+        clearUsage(); // from now on, the reply is charged to its client
         if (closed) {
             whole.release();
         } else if (!reader.isPush()) {
@@ -237,7 +238,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     private boolean tryReserve(long bytes) {
         account.setSpoolableBytes(isSpoolable() ? bytes : 0);
-        return account.trySetUsage(bytes);
+        return account.trySetUsage(bytes + partialMemoryBytes());
+    }
+
+    private long partialMemoryBytes() {
+        return partial == null ? 0 : partial.memoryBytes();
     }
 
     private int targetCapacity() {
@@ -255,12 +260,12 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     /** Moves the partial reply to the spool, where the rest of it is appended as it arrives. */
     private boolean trySpoolReply() {
-        PartialReply started = isSpoolable() ? PartialReply.trySpool(reader, unread, spool) : null;
-        if (started != null) {
-            partial = started;
+        SpooledBuffer copy = isSpoolable() ? spool.tryWrite(unread) : null;
+        if (copy != null) {
+            partial = PartialReply.spooled(reader, unread, copy, maxReplyBytes, account::trySetUsage);
             updateUsage();
         }
-        return started != null;
+        return copy != null;
     }
 
     /** Discards the partial reply, and the rest of it as it arrives. Its call receives the error instead. */
@@ -268,16 +273,16 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (partial != null) {
             partial.discardRest(error);
         } else if (isAssemblingLargeFrame()) {
-            partial = PartialReply.discard(reader, unread, error);
-            updateUsage();
+            partial = PartialReply.discarded(reader, unread, error);
         }
+        updateUsage();
     }
 
     /** Frees the consumed input, and charges the rest to the account. */
     private void updateUsage() {
         unread = ReadBuffers.keepUnread(unread);
         account.setSpoolableBytes(isSpoolable() ? unread.capacity() : 0);
-        account.setUsage(unread.capacity());
+        account.setUsage(unread.capacity() + partialMemoryBytes());
     }
 
     private void clearUsage() {

@@ -1,16 +1,18 @@
 package dev.clockwise.router.connection;
 
 import dev.clockwise.router.error.RouterError;
-import dev.clockwise.router.spool.Spool;
 import dev.clockwise.router.spool.SpooledBuffer;
+import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An incoming frame that is not assembled in memory. Its bytes are appended to the spool as they arrive, or discarded.
- * Confined to the channel's event loop.
+ * An incoming frame that is not assembled in the connection's input buffer. Its bytes are appended to the spool as they
+ * arrive, or discarded. If the spool fails midway, the frame returns to memory. Confined to the channel's event loop.
  */
 final class PartialReply {
 
@@ -19,42 +21,61 @@ final class PartialReply {
 
     private final ReplyReader reader;
     private final byte[] prefix;
+    private final int maxBytes;
+    private final LongPredicate reserveMemory;
 
     /** The bytes received so far, or null if the frame is being discarded. */
-    private @Nullable SpooledBuffer spooled;
+    private @Nullable ByteBuf content;
 
     /** The error that replaces the frame if it is discarded. */
     private RouterError error;
 
-    /** The number of bytes at the start of the input that are already spooled, but that the reader still needs. */
+    /** The number of bytes at the start of the input that are already in the content, but that the reader still needs. */
     private int keptBytes;
 
-    private PartialReply(ReplyReader reader, ByteBuf input, @Nullable SpooledBuffer spooled, RouterError error) {
+    private PartialReply(
+            ReplyReader reader,
+            ByteBuf input,
+            @Nullable ByteBuf content,
+            RouterError error,
+            int maxBytes,
+            LongPredicate reserveMemory) {
         this.reader = reader;
         this.prefix = ByteBufUtil.getBytes(input, input.readerIndex(), PREFIX_BYTES);
-        this.spooled = spooled;
+        this.content = content;
         this.error = error;
+        this.maxBytes = maxBytes;
+        this.reserveMemory = reserveMemory;
         skip(input);
     }
 
-    /** Moves the start of a frame from the input to the spool. Returns null, and leaves the input as it is, on failure. */
-    static @Nullable PartialReply trySpool(ReplyReader reader, ByteBuf input, Spool spool) {
-        SpooledBuffer spooled = spool.tryWrite(input);
-        return spooled == null ? null : new PartialReply(reader, input, spooled, RouterError.REPLY_NOT_STORED);
+    /**
+     * Removes the start of a frame from the input, given its spooled copy.
+     *
+     * @param maxBytes the size of the largest frame
+     * @param reserveMemory tries to reserve the total memory for a frame that cannot stay in the spool
+     */
+    static PartialReply spooled(
+            ReplyReader reader, ByteBuf input, SpooledBuffer copy, int maxBytes, LongPredicate reserveMemory) {
+        return new PartialReply(reader, input, copy, RouterError.REPLY_NOT_STORED, maxBytes, reserveMemory);
     }
 
     /** Discards the start of a frame from the input. */
-    static PartialReply discard(ReplyReader reader, ByteBuf input, RouterError error) {
-        return new PartialReply(reader, input, null, error);
+    static PartialReply discarded(ReplyReader reader, ByteBuf input, RouterError error) {
+        return new PartialReply(reader, input, null, error, 0, bytes -> false);
     }
 
     byte[] prefix() {
         return prefix;
     }
 
-    /** Returns the number of the frame's bytes that have left the input for the spool. */
-    long spooledBytes() {
-        return spooled == null ? 0 : spooled.readableBytes() - keptBytes;
+    /** Returns the number of the frame's bytes that have been moved out of the input and kept. */
+    long storedBytes() {
+        return content == null ? 0 : content.readableBytes() - keptBytes;
+    }
+
+    long memoryBytes() {
+        return content == null || content instanceof SpooledBuffer ? 0 : content.capacity();
     }
 
     /** Consumes further input, which does not complete the frame. */
@@ -69,17 +90,32 @@ final class PartialReply {
     }
 
     private void append(ByteBuf input) {
-        if (spooled != null
-                && !spooled.tryAppend(input, input.readerIndex() + keptBytes, input.readableBytes() - keptBytes)) {
-            discardRest(RouterError.REPLY_NOT_STORED);
+        int index = input.readerIndex() + keptBytes;
+        int length = input.readableBytes() - keptBytes;
+        if (content == null
+                || length == 0
+                || (content instanceof SpooledBuffer spooled && spooled.tryAppend(input, index, length))) {
+            return;
         }
+        if (!content.isWritable(length)) {
+            int capacity = Math.max(content.readableBytes() + length, ReadBuffers.targetCapacity(content, 0, maxBytes));
+            if (!reserveMemory.test(memoryBytes() + capacity)) {
+                discardRest(RouterError.REPLY_NOT_STORED);
+                return;
+            }
+            ByteBuf larger = ByteBufAllocator.DEFAULT.ioBuffer(capacity);
+            content.getBytes(0, larger, content.readableBytes());
+            content.release();
+            content = larger;
+        }
+        content.writeBytes(input, index, length);
     }
 
-    /** Frees the spooled bytes, and discards the remaining ones as they arrive. Does nothing if that is so already. */
+    /** Frees the content, and discards the remaining bytes as they arrive. Does nothing if that is so already. */
     void discardRest(RouterError replacement) {
-        if (spooled != null) {
-            spooled.release();
-            spooled = null;
+        if (content != null) {
+            content.release();
+            content = null;
             error = replacement;
         }
     }
@@ -88,6 +124,6 @@ final class PartialReply {
     ByteBuf complete(ByteBuf tail) {
         append(tail);
         tail.release();
-        return spooled == null ? error.encode() : spooled;
+        return content == null ? error.encode() : content;
     }
 }

@@ -38,7 +38,7 @@ public final class PipelineCall extends Call {
 
     private List<Value> parse(ByteBuf joined) {
         List<Value> values = ValueParser.parseAll(joined);
-        // A frame that exceeds the memory limit is replaced with a single error.
+        // A frame that is too large or cannot be stored is replaced with a single error.
         return values.size() == commandCount ? values : Collections.nCopies(commandCount, values.get(0));
     }
 

@@ -21,7 +21,7 @@ public record RouterError(
     public static final RouterError UNEXPECTED_REPLY = ErrorPrefix.ERR.error(
             Reason.OUTCOME_UNKNOWN, "unexpected reply from a node: the command may have been executed");
 
-    /** Replaces a reply that fitted neither in memory nor in the spool. A client is disconnected instead of receiving it. */
+    /** Replaces a reply that fitted neither in memory nor in the spool. If it reaches a client's reply queue, that client is disconnected. */
     public static final RouterError REPLY_NOT_STORED = ErrorPrefix.TOOLARGE.error(
             "the router had no room for this reply in memory or in the spool: the command was executed");
 
@@ -50,7 +50,7 @@ public record RouterError(
         return original instanceof ErrorBuffer buffer && buffer.error instanceof RouterError error ? error : null;
     }
 
-    /** Returns whether a reply is the router's replacement for one that did not fit in memory. */
+    /** Returns whether a reply is the router's replacement for one that was too large or could not be stored. */
     public static boolean isTooLarge(ByteBuf reply) {
         RouterError error = in(reply);
         return error != null && error.prefix == ErrorPrefix.TOOLARGE;

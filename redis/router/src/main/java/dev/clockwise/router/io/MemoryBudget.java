@@ -92,6 +92,11 @@ public final class MemoryBudget {
         return totalLimit - maxReplyBytes();
     }
 
+    /** Returns whether more than half of the spare memory is in use. */
+    public boolean isShort() {
+        return spareBytes() < maxSpareBytes() / 2;
+    }
+
     /** Returns the size above which a queue of requests counts as large. */
     public long backlogLimit() {
         return totalLimit / 16;
@@ -157,12 +162,12 @@ public final class MemoryBudget {
                                 .mapToLong(account -> account.onlySpools ? account.spoolableBytes : account.bytes)
                                 .sum()
                 > totalLimit) {
-            Account spooled = findOldest(account -> account.spoolableBytes > 0 && account.spool.isUsable());
-            Account victim = spooled != null ? spooled : selectForEviction(growing);
+            Account toSpool = findOldest(Account::canSpool);
+            Account victim = toSpool != null ? toSpool : selectForEviction(growing);
             if (victim.evict == null || pendingEvictions.contains(victim)) {
                 return;
             }
-            victim.onlySpools = spooled != null;
+            victim.onlySpools = toSpool != null;
             victim.evictionThreshold = Math.max(fairShare(), victim.bytes / 2);
             pendingEvictions.add(victim);
             try {
@@ -191,7 +196,7 @@ public final class MemoryBudget {
             }
         }
         // Replies that cannot be spooled must not displace a client that keeps up, even if its reply is larger.
-        Account slowReader = findOldest(account -> account.spoolableBytes > fair);
+        Account slowReader = findOldest(account -> account.spoolableBytes > 0 && account.bytes > fair);
         return slowReader != null && slowReader.lastProgress < victim.lastProgress ? slowReader : victim;
     }
 
@@ -222,6 +227,9 @@ public final class MemoryBudget {
         /** The part of the usage that could be moved to the spool. */
         private volatile long spoolableBytes;
 
+        /** Whether spooling has failed since {@link #spoolableBytes} last changed. */
+        private volatile boolean spoolingFailed;
+
         /** Whether the account was last selected for spooling, and so must not be evicted if that fails. */
         private volatile boolean onlySpools;
 
@@ -237,6 +245,10 @@ public final class MemoryBudget {
             this.spoolSome = spoolSome;
         }
 
+        private boolean canSpool() {
+            return spoolableBytes > 0 && !spoolingFailed && spool.isUsable();
+        }
+
         /** Spools or evicts this account, and returns whether further victims may be needed. */
         private boolean freeMemory() {
             // The usage may have shrunk since the account was selected.
@@ -247,7 +259,7 @@ public final class MemoryBudget {
                 return true;
             }
             if (onlySpools) {
-                spoolableBytes = 0;
+                spoolingFailed = true;
             } else if (evict != null) {
                 evict.run();
             }
@@ -259,6 +271,7 @@ public final class MemoryBudget {
             long rounded = spoolable & -GRANULARITY_BYTES;
             if (rounded != spoolableBytes) {
                 spoolableBytes = rounded;
+                spoolingFailed = false;
             }
         }
 

@@ -98,11 +98,8 @@ public final class OutputBuffer {
      * is in direct memory, the socket is native and without TLS, and nothing is queued for it.
      */
     public void writeDirectly(ByteBuf bytes) {
-        if (socket == null || !bytes.isDirect() || bytes.nioBufferCount() != 1) {
-            return;
-        }
-        writeBatch(true);
-        if (pendingBytes() == 0 && socket.isOpen()) {
+        boolean isIdle = chunks.isEmpty() && pendingBytes() == 0;
+        if (socket != null && socket.isOpen() && isIdle && bytes.isDirect() && bytes.nioBufferCount() == 1) {
             ByteBuffer view = bytes.nioBuffer();
             try {
                 int written = socket.send(view, view.position(), view.limit());

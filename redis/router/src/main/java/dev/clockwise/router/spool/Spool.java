@@ -65,6 +65,16 @@ public final class Spool {
             spool.writeTestBlock();
         } catch (IOException e) {
             spool.recordFailure(e);
+            return spool;
+        }
+        long freeBytes = options.directory().toFile().getUsableSpace();
+        if (spool.limitBytes() > freeBytes) {
+            LOG.warn(
+                    "spool.size is {} MiB, but only {} MiB are free in {}, so slow clients can fill that disk: lower"
+                            + " spool.size",
+                    spool.limitBytes() >> 20,
+                    freeBytes >> 20,
+                    options.directory());
         }
         return spool;
     }
@@ -99,7 +109,6 @@ public final class Spool {
     }
 
     void onWriteFailed(IOException cause, int bytes) {
-        failedWrites.increment();
         recordFailure(cause);
         if (bytes < limitBytes()) {
             evictIfFull(bytes);
@@ -107,14 +116,17 @@ public final class Spool {
     }
 
     private void recordFailure(IOException cause) {
+        failedWrites.increment();
         String reason = describe(cause);
         if (!reason.equals(failure)) {
             LOG.warn(
                     "cannot write to the spool in {} ({}): clients whose replies do not fit in memory will be"
-                            + " disconnected; make the directory writable and free up space, or change spool.directory"
-                            + " or spool.size",
+                            + " disconnected; {}",
                     directory,
-                    reason);
+                    reason,
+                    cause instanceof SpoolFile.LimitExceededException
+                            ? "raise spool.size"
+                            : "make the directory writable and free up space, or change spool.directory");
         }
         failure = reason;
     }
@@ -134,6 +146,16 @@ public final class Spool {
     /** Returns whether a write is likely to succeed. */
     public boolean isUsable() {
         return enabled && failure == null;
+    }
+
+    /** Returns whether this many more bytes can be spooled without disconnecting a client. */
+    public boolean hasRoomFor(long bytes) {
+        // A limit that was lowered by a full or unusable disk is determined again only by an attempt to write.
+        return enabled && (usedBytes() + bytes <= fullBytes() || (usedBytes() == 0 && failure != null));
+    }
+
+    private long fullBytes() {
+        return limitBytes() - limitBytes() / HEADROOM_DIVISOR;
     }
 
     /** Returns a clause that says why a write was refused. */
@@ -168,7 +190,7 @@ public final class Spool {
     }
 
     private void evictIfFull(long refusedBytes) {
-        long excessBytes = usedBytes() + refusedBytes - (limitBytes() - limitBytes() / HEADROOM_DIVISOR);
+        long excessBytes = usedBytes() + refusedBytes - fullBytes();
         if (excessBytes > 0) {
             evict(excessBytes);
         }

@@ -45,6 +45,15 @@ final class SpoolFile {
     private volatile long usedBytes;
     private volatile long limitBytes;
 
+    /** Thrown if an allocation would exceed the limit of the file. */
+    static final class LimitExceededException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        LimitExceededException(long limitBytes) {
+            super("it has reached its limit of " + (limitBytes >> 20) + " MiB");
+        }
+    }
+
     SpoolFile(SpoolOptions options) {
         this.options = options;
     }
@@ -71,7 +80,7 @@ final class SpoolFile {
         long bytes = (long) (to - from) * BLOCK_BYTES;
         if (usedBytes + bytes > limitBytes) {
             scheduleShrink();
-            throw new IOException("it has reached its limit of " + (limitBytes >> 20) + " MiB");
+            throw new LimitExceededException(limitBytes);
         }
         for (int i = from; i < to; i++) {
             blocks[i] = usedBlocks.nextClearBit(firstFreeBlock);

@@ -27,6 +27,9 @@ public final class SpooledBuffer extends ReadOnlyBuffer {
 
     private int size;
 
+    /** The type of the reply, which many callers inspect. They need not read the disk, or handle its errors. */
+    private byte firstByte;
+
     @FunctionalInterface
     private interface FileOperation {
         void run(ByteBuffer bytes, long position) throws IOException;
@@ -89,6 +92,7 @@ public final class SpooledBuffer extends ReadOnlyBuffer {
             spool.onWriteFailed(e, length);
             return false;
         }
+        firstByte = size == 0 && length > 0 ? source.getByte(index) : firstByte;
         size += length;
         writerIndex(size);
         spool.onWritten(length);
@@ -132,6 +136,9 @@ public final class SpooledBuffer extends ReadOnlyBuffer {
 
     @Override
     protected byte _getByte(int index) {
+        if (index == 0) {
+            return firstByte;
+        }
         SpoolCipher cipher = SpoolCipher.current();
         return cipher.plaintext[decrypt(cipher, index, 1)];
     }

@@ -60,6 +60,7 @@ public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
     private static final int CLIENT_KEEPALIVE_SECONDS = 300;
     private static final int NODE_KEEPALIVE_SECONDS = 30;
     private static final int KEEPALIVE_PROBES = 3;
+    private static final long MAX_UNSENT_CLIENT_BYTES = 256 << 10;
 
     private final EventLoopGroup group;
     private final Map<SingleThreadEventExecutor, IoHandler> handlers = new HashMap<>();
@@ -197,6 +198,17 @@ public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
                     .childOption(EpollChannelOption.TCP_KEEPIDLE, CLIENT_KEEPALIVE_SECONDS)
                     .childOption(EpollChannelOption.TCP_KEEPINTVL, CLIENT_KEEPALIVE_SECONDS / KEEPALIVE_PROBES)
                     .childOption(EpollChannelOption.TCP_KEEPCNT, KEEPALIVE_PROBES);
+        }
+    }
+
+    /**
+     * Limits the unsent output in each client's socket, which the kernel otherwise lets grow to megabytes. A few hundred
+     * stalled clients would then use up the memory for TCP, and the kernel would throttle the node connections too. Data
+     * in flight is not limited. Does nothing without epoll.
+     */
+    public void limitUnsentOutput(ServerBootstrap bootstrap) {
+        if (epoll) {
+            bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, MAX_UNSENT_CLIENT_BYTES);
         }
     }
 

@@ -32,11 +32,12 @@ class PartialReplyTest implements NodeLink.Listener {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<String> received = new ArrayList<>();
     private final MemoryBudget memory = new MemoryBudget(8 << 20); // a reply may have 1.125 MiB
+    private final MemoryBudget.Account others = memory.openAccount(channel.eventLoop(), null);
     private Spool spool = Spool.OFF;
 
     private void start(long spoolBytes) {
         spool = Spool.open(SpoolOptions.of(directory).withMaxBytes(spoolBytes));
-        memory.openAccount(channel.eventLoop(), null).setUsage(memory.totalLimit());
+        others.setUsage(memory.totalLimit());
         WriteBatcher batcher = new WriteBatcher(channel.eventLoop());
         channel.pipeline().addLast(new NodeLink(this, batcher, RedisProtocol.RESP3, Limits.DEFAULT, memory, spool));
     }
@@ -82,9 +83,21 @@ class PartialReplyTest implements NodeLink.Listener {
     }
 
     @Test
-    void replyThatOutgrowsTheSpoolIsReplacedAndTheNextOneArrives() {
+    void replyThatOutgrowsTheSpoolReturnsToMemoryThatWasFreed() {
         start(64 << 10);
-        receiveInPieces(bulk(100_000) + NEXT);
+        String reply = bulk(300_000);
+        receiveInPieces(reply.substring(0, 30_000));
+        assertThat(spool.usedBytes()).isPositive();
+        others.setUsage(0);
+        receiveInPieces(reply.substring(30_000) + NEXT);
+        assertThat(received).containsExactly(reply, NEXT);
+        assertThat(memory.spareBytes()).isEqualTo(memory.maxSpareBytes());
+    }
+
+    @Test
+    void replyThatFitsNowhereIsReplacedAndTheNextOneArrives() {
+        start(64 << 10);
+        receiveInPieces(bulk(1_000_000) + NEXT);
         assertThat(received).containsExactly("-" + RouterError.REPLY_NOT_STORED.text() + "\r\n", NEXT);
     }
 

@@ -119,7 +119,7 @@ class SlowReaderTest extends GatedRouterTestBase {
 
     @Test
     void fullSpoolDisconnectsStalledClientsBeforeLargerOnes() throws Exception {
-        spoolOptions = requireNonNull(spoolOptions).withMaxBytes(160 << 20);
+        spoolOptions = requireNonNull(spoolOptions).withMaxBytes(128 << 20);
         startRouter(startServers(1), DEFAULTS, null);
         GatedClient stalled = startSlowReader(70);
         GatedClient large = startSlowReader(100);
@@ -128,14 +128,35 @@ class SlowReaderTest extends GatedRouterTestBase {
         assertThat(stalled.isConnected()).isTrue();
         Warnings.take();
 
-        GatedClient last = startSlowReader(25);
+        GatedClient last = startSlowReader(65);
         network.idle(Duration.ofMillis(500));
         assertThat(stalled.isConnected()).isFalse();
-        Warnings.await("disconnecting client 1 at test", "in the spool, which is full (160 MiB)");
+        Warnings.await("disconnecting client 1 at test", "in the spool, which is full (128 MiB)");
         assertThat(router.clients().meter().evictionCount()).isOne();
         assertThat(router.clients().meter().lostReplyCount()).isEqualTo(71);
         assertThat(large.isConnected()).isTrue();
         assertThat(last.isConnected()).isTrue();
+    }
+
+    @Test
+    void smallSpoolDoesNotDisconnectAClientThatFitsInMemory() throws Exception {
+        spoolOptions = requireNonNull(spoolOptions).withMaxBytes(8 << 20);
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient client = startSlowReader(60);
+        network.idle(Duration.ofSeconds(10));
+        assertReceivesAll(client, 60);
+    }
+
+    @Test
+    void hungClientDoesNotKeepALargePipelineInMemory() throws Exception {
+        startRouter(startServers(1), DEFAULTS, null);
+        GatedClient hung = startSlowReader(30);
+        network.idle(Duration.ofSeconds(1));
+        hung.send(repeat(40, "SET k " + "v".repeat(1_000_000) + ";"));
+        network.idle(Duration.ofSeconds(9));
+        assertThat(hung.isConnected()).isTrue();
+        network.idle(Duration.ofSeconds(2));
+        assertThat(hung.isConnected()).isFalse();
     }
 
     @Test

@@ -128,7 +128,7 @@ public final class GatedClient implements ReplySink, AutoCloseable {
         if (reading) {
             reply.release();
         } else {
-            session.backlog().add(reply, false);
+            session.backlog().addReply(reply);
         }
     }
 
@@ -139,7 +139,7 @@ public final class GatedClient implements ReplySink, AutoCloseable {
 
     @Override
     public int pendingReplies() {
-        return session.backlog().frames();
+        return session.backlog().replyCount();
     }
 
     @Override

@@ -90,8 +90,11 @@ final class Quantities {
         return seconds > 0 && seconds % 3600 == 0 ? seconds / 3600 + "h" : seconds + "s";
     }
 
-    /** Formats a size in whole MB if possible, and otherwise in KB. */
+    /** Formats a size in whole MB if possible, and otherwise in KB. Several whole GB are formatted as such. */
     static String formatSize(long size) {
+        if (size > 1 << 30 && size % (1 << 30) == 0) {
+            return (size >> 30) + "GB";
+        }
         return size % (1 << 20) == 0 ? (size >> 20) + "MB" : (size >> 10) + "KB";
     }
 }

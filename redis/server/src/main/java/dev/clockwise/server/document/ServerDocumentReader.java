@@ -20,7 +20,7 @@ final class ServerDocumentReader {
     private static final String DEFAULT_ADMIN_ADDRESS = "127.0.0.1:7070";
     private static final int MAX_DEFAULT_THREADS = 8;
     private static final int MAX_CLUSTERS = 100;
-    private static final long MIN_SPOOL_BYTES = 1 << 20;
+    private static final long MIN_SPOOL_BYTES = 64 << 10;
     private static final long MAX_SPOOL_BYTES = 256L << 30;
 
     private ServerDocumentReader() {}
@@ -41,7 +41,14 @@ final class ServerDocumentReader {
         if (server.hasValue("spool", "off")) {
             return null;
         }
+        if (server.hasValue("spool", "on")) {
+            return SpoolOptions.of(StateDirectory.path());
+        }
         Section spool = server.subsection("spool", SPOOL_FIELDS);
+        if (spool.has("directory") && spool.text("directory").startsWith("~")) {
+            throw spool.error(
+                    "directory", "spool.directory must not start with ~, which is not expanded: write the full path");
+        }
         SpoolOptions options =
                 SpoolOptions.of(spool.has("directory") ? spool.file("directory") : StateDirectory.path());
         return spool.has("size")

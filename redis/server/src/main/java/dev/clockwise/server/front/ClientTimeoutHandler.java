@@ -179,7 +179,10 @@ final class ClientTimeoutHandler extends ChannelInboundHandlerAdapter {
     private void disconnect(RejectionReason reason) {
         sweep.remove(this);
         rejections.add(reason, channel.remoteAddress());
-        session.recordUndeliveredReplies();
-        Future<?> unused = channel.close();
+        session.recordUndeliveredReplies(
+                reason == RejectionReason.OUTPUT
+                        ? "it was disconnected because it had stopped reading; raise limits.output or limits.unread"
+                        : "it was disconnected");
+        session.sink().abort();
     }
 }

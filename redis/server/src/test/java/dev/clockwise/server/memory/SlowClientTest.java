@@ -9,12 +9,16 @@ import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.TestTls;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.document.Revision;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,11 +28,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init") // each test starts a router
 class SlowClientTest {
 
     @RegisterExtension
@@ -209,6 +218,40 @@ class SlowClientTest {
     }
 
     @Test
+    void clientThatKeepsUpWithLargeRepliesNeverUsesTheSpool() throws Exception {
+        start(1, 1);
+        LargeValues large = new LargeValues(30_000_000);
+        LargeValues small = new LargeValues(200_000);
+        large.store(direct, 1, "SET", "large");
+        small.store(direct, 100, "SET", "k#");
+        for (int i = 0; i < 5; i++) {
+            bystander.send("GETEX", "large");
+            large.assertNextReply(bystander, 0);
+            bystander.send(pipeline(100, "GETEX k#;"));
+            read(bystander, small, 100, 0, 0);
+        }
+        assertThat(router.spool().writtenKibibytes()).isZero();
+    }
+
+    @Test
+    void tlsClientReceivesItsSpooledReplies() throws Exception {
+        topology = TestFleet.ring(fleet.startNodes(1));
+        fleet.writeTopology(Revision.of(topology));
+        String fields = "timeouts: { connect: 60s, reply: 60s }" + TestTls.TLS_FIELDS;
+        router = fleet.add(
+                new SmallRouter(fleet.folder(), fleet.topologyFile().toString(), "threads: 1", fields, List.of()));
+        direct = fleet.add(fleet.server("a").connect());
+        bystander = fleet.add(new TestClient(TestTls.connect(router.port(), "server.crt")));
+        LargeValues jobs = new LargeValues(1_000_000);
+        jobs.store(direct, 100, "RPUSH", "jobs");
+        TestClient worker = fleet.add(new TestClient(TestTls.connect(router.port(), "server.crt")));
+        worker.send(pipeline(100, "LPOP jobs;INCR n#;"));
+        assertBystanderIsServedAfter("lpop", 100);
+        assertThat(router.spool().usedKibibytes()).isPositive();
+        read(worker, jobs, 100, 1, 0);
+    }
+
+    @Test
     void halfClosedClientReceivesItsSpooledReplies() throws Exception {
         start(1, 1);
         LargeValues jobs = new LargeValues(1_000_000);
@@ -261,6 +304,21 @@ class SlowClientTest {
         assertBystanderIsServedAfter("getex", 100);
         assertThat(router.spool().usedKibibytes()).isPositive();
         client.close();
+    }
+
+    /** Hundreds of full socket buffers would exhaust the kernel's memory for TCP, which stalls the node connections. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void stalledClientKeepsLittleOutputInTheKernel() throws Exception {
+        start(1, 1);
+        new LargeValues(1_000_000).store(direct, 1, "SET", "large");
+        TestClient client = newClient();
+        client.send(pipeline(10, "GETEX large;"));
+        assertBystanderIsServedAfter("getex", 10);
+        Pattern row = Pattern.compile(":%04X \\w+:%04X 01 (\\w+):".formatted(router.port(), client.localPort()));
+        Matcher socket = row.matcher(Files.readString(Path.of("/proc/net/tcp")));
+        assertThat(socket.find()).isTrue();
+        assertThat(Long.parseLong(socket.group(1), 16)).as("send queue").isBetween(1L, 1L << 20);
     }
 
     /** A connection to the router whose input arrives at a limited rate. */

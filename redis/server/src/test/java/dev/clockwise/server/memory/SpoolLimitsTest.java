@@ -96,14 +96,14 @@ class SpoolLimitsTest {
 
     @Test
     void outputLimitEndsAStalledClientButNotOneThatKeepsReading() throws Exception {
-        SmallRouter router = start("{}", "{ output: 40MB, unread: 2s }", List.of());
+        SmallRouter router = start("{}", "{ output: 40MB, unread: 5s }", List.of());
         TestClient stalled = fleet.add(router.openClient());
         TestClient steady = fleet.add(router.openClient());
         stalled.send(pipeline(150, "GETEX small;"));
         steady.send(pipeline(150, "GETEX small;"));
         for (int i = 0; i < 150; i++) {
             SMALL.assertNextReply(steady, 0);
-            Thread.sleep(30); // its unread replies exceed the limit for over 3 s
+            Thread.sleep(60); // its unread replies exceed the limit for over 6 s
         }
         await().until(() -> router.spool().lostReplies() > 100);
         assertThatThrownBy(() -> {
@@ -128,6 +128,7 @@ class SpoolLimitsTest {
         }
         assertThat(direct.call("PUBLISH news hello")).isEqualTo(":1\r\n");
         await().until(() -> direct.call("PUBSUB NUMSUB news").endsWith(":0\r\n"));
+        assertThat(router.spool().lostReplies()).isBetween(33, 65);
         router.assertReleasesSpoolAndStayedWithinMemory();
     }
 
