@@ -289,7 +289,7 @@ public final class RedisListener implements AutoCloseable {
         }
         await(channel.close());
         if (draining) {
-            recordUndeliveredReplies();
+            recordUnreadReplies();
         }
         presenceAnnouncer.close();
         router.close();
@@ -298,14 +298,14 @@ public final class RedisListener implements AutoCloseable {
         }
     }
 
-    private void recordUndeliveredReplies() {
+    private void recordUnreadReplies() {
         List<Future<?>> recorded = new ArrayList<>();
         for (RedisClient client : clients().all()) {
             ClientSession session = client.session();
             recorded.add(session.loop()
                     .eventLoop()
-                    .submit(() -> session.recordUndeliveredReplies(
-                            "the router stopped before it had read them; raise drain")));
+                    .submit(() ->
+                            session.recordUnreadReplies("the router stopped before it had read them; raise drain")));
         }
         recorded.forEach(RedisListener::await);
     }

@@ -321,9 +321,17 @@ public final class ClientSession {
 
     /** Logs and counts the replies that the client loses if the caller now aborts its connection. */
     public void recordUndeliveredReplies(String cause) {
+        meter.recordLostReplies(this, unanswered() + unreadReplyCount(), cause);
+    }
+
+    /** Like {@link #recordUndeliveredReplies}, but omits the commands that no node has answered, such as a BLPOP. */
+    public void recordUnreadReplies(String cause) {
+        meter.recordLostReplies(this, unreadReplyCount(), cause);
+    }
+
+    private int unreadReplyCount() {
         // Only the backlog tells replies from messages.
-        meter.recordLostReplies(
-                this, inFlight() + (isSubscribed() ? backlog.replyCount() : sink.pendingReplies()), cause);
+        return inFlight() - unanswered() + (isSubscribed() ? backlog.replyCount() : sink.pendingReplies());
     }
 
     /** Reserves memory, or disconnects the client if there is not enough. Returns whether the session is still open. */
