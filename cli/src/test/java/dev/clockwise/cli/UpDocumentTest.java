@@ -1,6 +1,7 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.cli.terminal.Version;
 import dev.clockwise.testkit.FreePorts;
@@ -135,6 +136,35 @@ class UpDocumentTest {
                                 line -> assertThat(line)
                                         .contains(" INFO could not serve 'blpop' from 127.0.0.1:"
                                                 + waitingClient.getLocalPort()));
+            }
+        }
+    }
+
+    @Test
+    void spoolingClientAppearsInTheLogAndTheMetrics() throws Exception {
+        try (RedisServer redis = RedisServer.start()) {
+            writeTopology(redis.port());
+            redis.call("SETRANGE large 999999 x");
+            int adminPort = FreePorts.take();
+            String settings = "admin: { address: 127.0.0.1:" + adminPort + " }\nspool: { directory: spool, size: 1GB }";
+            int port = FreePorts.take();
+            Process process = start(document(port, "0s").replace("admin: off", settings));
+            assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isNotNull(); // the router is serving
+            try (Socket stalled = connect(port)) {
+                send(stalled, "GETEX large\r\n".repeat(30) + "PING");
+                String line = "spooling the replies to client 1 at 127.0.0.1:" + stalled.getLocalPort();
+                await().until(() ->
+                        Files.readString(folder.resolve("errors.txt")).contains(line));
+                HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + "/metrics"))
+                        .build();
+                assertThat(HttpClient.newHttpClient()
+                                .send(scrape, HttpResponse.BodyHandlers.ofString())
+                                .body())
+                        .containsPattern("\nclockwise_spool_used_bytes [1-9]")
+                        .containsPattern("\nclockwise_spool_written_bytes_total [1-9]")
+                        .contains(
+                                "\nclockwise_spool_limit_bytes 1.073741824E9\n",
+                                "\nclockwise_spool_write_failures_total 0.0\n");
             }
         }
     }

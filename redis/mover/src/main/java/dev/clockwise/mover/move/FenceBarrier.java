@@ -225,7 +225,7 @@ final class FenceBarrier {
         fenceAndKill(startVersion, 0, startVersion);
     }
 
-    /** Waits until no router reports replies that are delayed by a slow client. Returns false on timeout. */
+    /** Waits until no router of release 1.3 has paused a connection for a slow client. Returns false on timeout. */
     boolean awaitRepliesRead(Duration timeout) {
         Predicate<List<Client>> allRead = routers -> routers.stream().noneMatch(Client::isDelayed);
         return allRead.test(awaitRouters(servers.all(), timeout, allRead));

@@ -197,7 +197,7 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Waits for in-flight writes. The new servers receive every write, so nothing is left to copy. */
     @Override
     public boolean complete(Revision holding, Duration timeout) {
-        // A router cannot replicate a write while it has delayed reading the primary's replies.
+        // A router of release 1.3 cannot replicate a write while it has paused reading the primary's replies.
         boolean delayed = !barrier.awaitRepliesRead(timeout);
         job.waiter().sleep(DRAIN_TIME);
         if (delayed || !barrier.awaitRepliesRead(Duration.ZERO)) {

@@ -146,7 +146,7 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
 
     @Override
     public int pendingReplies() {
-        return output.pendingFrames();
+        return output.pendingReplies();
     }
 
     @Override

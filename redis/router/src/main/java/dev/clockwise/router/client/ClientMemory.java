@@ -153,7 +153,7 @@ public final class ClientMemory {
      */
     void setStalled(boolean stalled) {
         spoolAccount.setStalled(stalled);
-        if (stalled && budget.isShort() && spool.isUsable() && spool.hasRoomFor(spoolableBytes())) {
+        if (stalled && budget.isUnderPressure() && spool.isUsable() && spool.hasRoomFor(spoolableBytes())) {
             spoolSome();
         }
     }

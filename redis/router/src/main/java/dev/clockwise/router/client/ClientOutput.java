@@ -63,7 +63,7 @@ final class ClientOutput implements ReplyBacklog.Target {
         long queuedBytes = output.pendingBytes();
         return queuedBytes < CHUNK_BYTES
                 || (queuedBytes < HIGH_WATER_MARK_BYTES
-                        && !session.loop().memory().isShort());
+                        && !session.loop().memory().isUnderPressure());
     }
 
     private void startDraining() {
@@ -140,7 +140,7 @@ final class ClientOutput implements ReplyBacklog.Target {
         return output.pendingBytes() + backlog.bytes();
     }
 
-    int pendingFrames() {
+    int pendingReplies() {
         return output.pendingFrames() + backlog.replyCount();
     }
 

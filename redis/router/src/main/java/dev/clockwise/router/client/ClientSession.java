@@ -65,7 +65,7 @@ public final class ClientSession {
     private final ClientMeter meter;
     private final ReplyBacklog backlog = new ReplyBacklog();
     private final ClientEvictor evictor = new ClientEvictor(this);
-    private final StallDetector stalls;
+    private final StallDetector stallDetector;
     private final FlowControl flow;
     private final Handler handler;
     private RedisProtocol protocol = RedisProtocol.RESP2;
@@ -98,7 +98,7 @@ public final class ClientSession {
         this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
         this.memory = new ClientMemory(this);
         this.replies = new ReplyQueue(sink, memory.queued());
-        this.stalls = new StallDetector(loop, sink, this::onStallPoll);
+        this.stallDetector = new StallDetector(loop, sink, this::onStallPoll);
         this.flow = new FlowControl(loop, sink, replies, memory, maxRequestsPerSecond, this::serveRequests);
         this.handler = handlerFactory.apply(this);
     }
@@ -113,7 +113,7 @@ public final class ClientSession {
             flow.onBatchStart();
             handler.onBatchStart();
         }
-        stalls.onInput();
+        stallDetector.onInput();
         requests.add(bytes);
         serveRequests();
     }
@@ -157,20 +157,20 @@ public final class ClientSession {
      * read. A blocked client is read to detect EOF, or its BLPOP could pop an element after it has disconnected.
      */
     private boolean mustReadWhileSuspended() {
-        return (flow.isWaitingForClient() && stalls.isStalled())
+        return (flow.isWaitingForClient() && stallDetector.isStalled())
                 || (isBlocked() && requestBytes() < loop.memory().backlogLimit());
     }
 
     private void pollWhileWaitingForClient() {
         if (flow.isWaitingForClient() || !sink.isWritable()) {
-            stalls.schedulePoll();
+            stallDetector.schedulePoll();
         }
     }
 
     private void onStallPoll() {
-        memory.setStalled(stalls.isStalledForLong());
+        memory.setStalled(stallDetector.isStalledForLong());
         // Requests cannot be spooled, and would narrow the windows of the other clients indefinitely.
-        if (stalls.isIdle()
+        if (stallDetector.isIdle()
                 && requestBytes()
                         > Math.max(loop.memory().spareBytes(), loop.memory().backlogLimit())) {
             evictor.onIdleWithRequests();

@@ -152,7 +152,7 @@ public final class JoinedReply {
 
     /** Reserves memory for the merged reply and for the spooled parts. The other parts stay in memory meanwhile. */
     private boolean tryReserve(long mergedBytes) {
-        pending.joined = null;
+        pending.joined = null; // hides the parts from the spooler, because they would have to be read back at once
         boolean reserved = pending.session().memory().tryReserve(spooledBytes() + mergedBytes);
         pending.joined = this;
         return reserved;

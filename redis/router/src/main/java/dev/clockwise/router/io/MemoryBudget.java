@@ -93,7 +93,7 @@ public final class MemoryBudget {
     }
 
     /** Returns whether more than half of the spare memory is in use. */
-    public boolean isShort() {
+    public boolean isUnderPressure() {
         return spareBytes() < maxSpareBytes() / 2;
     }
 

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements a read-only {@link ByteBuf} whose content is not in memory, given {@link #_getByte} and
- * {@link #getBytes(int, ByteBuf, int, int)}. Its NIO buffers are copies.
+ * {@link #getBytes(int, ByteBuf, int, int)}. Its NIO buffers are copies. It has neither an array nor a memory address, so
+ * their accessors throw, as the contract of {@link ByteBuf} requires.
  */
 abstract class ReadOnlyBuffer extends AbstractReferenceCountedByteBuf {
 

@@ -161,6 +161,13 @@ class ServerDocumentTest {
     }
 
     @Test
+    void spoolOnSelectsTheDefaults() {
+        ServerDocument document =
+                ServerDocument.parse("clockwise: 1\nspool: on\nclusters: [{ name: a, topology: t }]", FILE);
+        assertThat(document.spool()).isEqualTo(SpoolOptions.of(StateDirectory.path()));
+    }
+
+    @Test
     void listenersOnPortZeroDoNotConflict() {
         ServerDocument document = ServerDocument.parse("""
                 clockwise: 1

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.LocalRouter;
+import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.SpoolFiles;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,12 +108,7 @@ class SpoolLimitsTest {
             Thread.sleep(60); // its unread replies exceed the limit for over 6 s
         }
         await().until(() -> router.spool().lostReplies() > 100);
-        assertThatThrownBy(() -> {
-                    for (int i = 0; i < 150; i++) {
-                        stalled.read();
-                    }
-                })
-                .isInstanceOf(IOException.class);
+        assertDisconnectedBeforeTheLastReply(stalled);
         router.assertReleasesSpoolAndStayedWithinMemory();
     }
 
@@ -134,15 +131,8 @@ class SpoolLimitsTest {
 
     @Test
     void localRouterSpoolsToTheTemporaryDirectory() throws Exception {
-        Process process = new ProcessBuilder(SmallRouter.javaCommand(
-                        Application.class, fleet.folder(), fleet.topologyFile().toString()))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        fleet.add((AutoCloseable) () -> process.destroyForcibly().waitFor());
-        URI uri = URI.create(process.inputReader(UTF_8).readLine());
-        TestClient client = fleet.add(new TestClient(uri.getPort()));
-        client.call("AUTH " + uri.getUserInfo().replace(':', ' '));
-        client.send(pipeline(150, "GETEX small;"));
+        Process process = startApplication("default");
+        TestClient client = sendLargePipeline(process);
         await().until(() ->
                 SpoolFiles.openBy(process.toHandle(), fleet.folder()).size() == 1);
         for (int i = 0; i < 150; i++) {
@@ -152,12 +142,51 @@ class SpoolLimitsTest {
                 SpoolFiles.openBy(process.toHandle(), fleet.folder()).isEmpty());
     }
 
+    @Test
+    void localRouterWithoutASpoolDisconnectsAStalledClient() throws Exception {
+        TestClient client = sendLargePipeline(startApplication("no-spool"));
+        await().until(() -> OnTwoServers.count(direct, "cmdstat_getex") == 150
+                && !direct.call("CLIENT LIST").matches("(?s).* omem=[1-9].*"));
+        assertDisconnectedBeforeTheLastReply(client);
+    }
+
+    private static void assertDisconnectedBeforeTheLastReply(TestClient client) {
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 150; i++) {
+                        client.read();
+                    }
+                })
+                .isInstanceOf(IOException.class)
+                .isNotInstanceOf(SocketTimeoutException.class);
+    }
+
+    private Process startApplication(String mode) throws IOException {
+        List<String> command = new ArrayList<>(SmallRouter.javaCommand(
+                Application.class, fleet.folder(), fleet.topologyFile().toString()));
+        command.add(mode);
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        fleet.add((AutoCloseable) () -> process.destroyForcibly().waitFor());
+        return process;
+    }
+
+    private TestClient sendLargePipeline(Process application) throws IOException {
+        URI uri = URI.create(application.inputReader(UTF_8).readLine());
+        TestClient client = fleet.add(new TestClient(uri.getPort()));
+        client.call("AUTH " + uri.getUserInfo().replace(':', ' '));
+        client.send(pipeline(150, "GETEX small;"));
+        return client;
+    }
+
     /** Embeds a router and prints its URI. */
     static final class Application {
         private Application() {}
 
         public static void main(String[] arguments) throws IOException {
-            try (LocalRouter router = LocalRouter.start(arguments[0])) {
+            try (LocalRouter router = arguments[1].equals("no-spool")
+                    ? LocalRouter.start(arguments[0], LocalRouter.Option.NO_SPOOL)
+                    : LocalRouter.start(arguments[0])) {
                 System.out.println(router.uri());
                 System.in.readAllBytes();
             }
