@@ -20,8 +20,7 @@
     <!-- The tests run Maven at the lowest priority, and it may have to download Spring Boot. -->
     <test.timeout>30m</test.timeout>
 
-    <!-- docs/reference/frameworks.md and docs/guides/library.md name these versions too. -->
-    <redisson.version>3.52.0</redisson.version>
+    <!-- docs/reference/frameworks.md and docs/guides/library.md name this version too. -->
     <jedis-sharding.version>5.2.0</jedis-sharding.version>
   </properties>
 

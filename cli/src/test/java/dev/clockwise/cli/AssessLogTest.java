@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,6 +52,10 @@ class AssessLogTest {
             @c:2 INCR a:1;@c:2 INCR a:2;@c:2 EXEC               | app:cache: b:
             NEW.COMMAND 2 a:1 a:2                               | ''
             MULTI;SET a:1 v;EVAL s 0;EXEC                       | app:cache: b:
+            MULTI;SET a:1 v IFEQ w;SET a:2 v;EXEC               | app:cache: b:
+            EVAL s 2 a:1 lock:{a:1};@lua PUBLISH news:{a:1} v   | a: app:cache: b:
+            RPUSH waiting:{a:1} v                               | app:cache: b:
+            GET lock:{a:1};EVAL s 0;@lua KEYS lock:*            | app:cache: b:
             TYPE a:report:1;TYPE a:report:2;TYPE a:report:3     | a: app:cache: b:
             """)
     void onlySafePrefixesAreProposed(String commands, String prefixes) {
@@ -60,7 +66,14 @@ class AssessLogTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"sess:", "PHPREDIS_SESSION:", ":1:", "shop_database_shop_cache_", "users::", "views/", "app:v2:"
+            strings = {
+                "sess:",
+                "PHPREDIS_SESSION:",
+                ":1:",
+                "shop_database_shop_cache_",
+                "users::",
+                "views/",
+                "app:prod2:"
             })
     void prefixEndsWhereRandomIdsStart(String prefix) {
         Random random = new Random(1);
@@ -186,6 +199,80 @@ class AssessLogTest {
         assertThat(prefixes(run.json())).isEqualTo("a: app:cache: b:");
         assertThat(run.json().get("skippedLines").asInt()).isEqualTo(1);
         assertThat(run.text() + run.err()).doesNotContain("hunter", "token");
+    }
+
+    @Test
+    void aLineThatWasCutOffNeverMakesAPrefixSafe() {
+        String value = "v".repeat(200);
+        for (String command :
+                List.of("EVAL " + value + " 2 a:1 a:2", "RENAME a:" + value + " a:2", "SET a:" + value + " v")) {
+            String line = log(command);
+            for (int columns = 30; columns < line.lastIndexOf(" \"") - 3; columns++) {
+                CommandRun run = run(log(SAFE) + line.substring(0, columns) + "\n" + log(SAFE));
+                assertThat(prefixes(run.json()))
+                        .as("%s", line.substring(0, columns))
+                        .isEmpty();
+                assertThat(run.code()).isEqualTo(1);
+            }
+        }
+        String transaction = log("MULTI;SET a:1 " + value + ";SET a:2 " + value + ";EXEC;SET b:1 " + value);
+        assertThat(prefixes(run(log(SAFE) + transaction.replaceAll("(?m)^(.{160}).*", "$1"))
+                        .json()))
+                .isEqualTo("app:cache: b:");
+    }
+
+    @Test
+    void compressedLogWithoutItsEndIsRead() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
+            gzip.write(log(SAFE + repeat(20_000, "GET a:#")).getBytes(UTF_8));
+        }
+        byte[] cut = Arrays.copyOf(bytes.toByteArray(), bytes.size() - 1_000);
+
+        CommandRun run = CommandRun.withInput(cut, "assess", "--log", "-", "--json");
+
+        assertThat(prefixes(run.json())).isEqualTo("a: app:cache: b:");
+        assertThat(run.text()).contains("log is incomplete");
+    }
+
+    @Test
+    void msetGetsTheNoteOnAtomicity() {
+        assertThat(run(log(SAFE + "MSET a:1 v a:2 v")).text()).contains("MSET writes several keys of a:.");
+        assertThat(run(log(SAFE + "MSET a:{1}x v a:{1}y v")).text()).doesNotContain("atomic");
+    }
+
+    @Test
+    void examplesShowNoTokenAndTheTableEveryProposedPrefix() {
+        String commands = "GET a:qwertyuiopasdf;GET reset:zxcvbnmasdfgh:mail;LPUSH poiuytrewqlkjh v;" + SAFE
+                + IntStream.range(0, 26)
+                        .mapToObj(i -> repeat(3, "GET cache" + (char) ('a' + i) + ":#"))
+                        .collect(Collectors.joining());
+
+        assertThat(CommandRun.withInput(log(commands).getBytes(UTF_8), "assess", "--log", "-")
+                        .text())
+                .contains("cachea:", "cachez:")
+                .doesNotContain("more)", "qwerty", "zxcvbn", "poiuyt");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --shard=a:      | LPUSH a:1 v;RENAME b:1 b:2         | 0 | nothing would fail
+            --shard=a:      | RENAME a:1 lock:{a:1}              | 0 | nothing would fail
+            --shard=a:      | MULTI;SET a:1 v;SET a:2 v;EXEC     | 0 | transactions: split
+            --shard=a:      | MULTI;SET a:1 v;SET b:2 v;EXEC     | 1 | Sharding a: is not safe (transaction)
+            --shard=a:      | EVAL s 0;@lua KEYS a*              | 1 | searched on one node
+            --shard=a:      | NEW.COMMAND a:1                    | 1 | not fully analyzed
+            --shard=^a:     | GET a:1                            | 1 | No sampled key starts with ^a:
+            --shard=spring: | GET spring:session:sessions:1      | 1 | keys of Spring Session
+            --shard-hex=ff  | GET \\xff1                         | 0 | { hex: ff }
+            --shard-all     | RENAME a:{1} b:{1}                 | 0 | (all keys)
+            --shard-all     | RENAME x y                         | 1 | (multi-key command): RENAME x y
+            """)
+    void theUsersOwnChoiceIsJudged(String choice, String commands, int exitCode, String expected) {
+        CommandRun run = CommandRun.withInput(log(SAFE + commands).getBytes(UTF_8), "assess", "--log", "-", choice);
+
+        assertThat(run.text()).contains(expected);
+        assertThat(run.code()).isEqualTo(exitCode);
     }
 
     @Test

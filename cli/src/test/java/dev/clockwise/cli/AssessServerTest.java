@@ -185,6 +185,45 @@ class AssessServerTest {
     }
 
     @Test
+    void trackingAndCommandsThatTheSampleMissedAreReported() throws Exception {
+        RedisServer server = fleet.startServer();
+        List.of("SET a v", "RENAME a b", "SINTER x y", "SUNION x y").forEach(server::call);
+        try (TestClient client = server.connect()) {
+            client.call("CLIENT TRACKING ON");
+
+            JsonNode report = during(
+                            server.port(),
+                            "SUNION x y;GET k:1;GET k:2;GET k:3",
+                            () -> CommandRun.expecting(1, "assess --json --seconds 1 " + address(server)))
+                    .json();
+
+            assertThat(report.get("missedCommands")).map(JsonNode::asString).containsExactly("RENAME", "SINTER");
+            assertThat(report.get("unsupported").findValuesAsString("command")).containsExactly("CLIENT TRACKING");
+        }
+    }
+
+    @Test
+    void forecastPlacesTheSampledKeys() throws Exception {
+        RedisServer server = fleet.startServer();
+        try (TestClient client = server.connect()) {
+            client.ask(
+                    "EVAL",
+                    "for i = 1, 900 do redis.call('set', 'a:' .. i, 1) redis.call('set', 'b:{t}' .. i, 1) end",
+                    "0");
+        }
+        Path log = Files.writeString(fleet.folder().resolve("log"), "");
+
+        JsonNode report = CommandRun.expecting(
+                        0, "assess --json --shard a: --shard b: --log " + log + " " + address(server))
+                .json();
+
+        // One node gets all keys with the tag, and a third of the others.
+        assertThat(report.get("largestNodeBytes").asDouble()
+                        / report.get("bytes").asDouble())
+                .isBetween(0.6, 0.75);
+    }
+
+    @Test
     void deniedCommandsAndReplicasAreExplained() throws Exception {
         RedisServer server = fleet.startServer();
         String assess = "assess " + address(server);

@@ -64,6 +64,7 @@ class CliMarkdownTest {
                 .matcher(CommandRun.of("completion").text())
                 .results()
                 .map(function -> function.group(1).replace('_', ' '))
+                .map(command -> command.replace("clearrehearsal", "clear-rehearsal")) // function names have no hyphen
                 .sorted()
                 .toList();
         assertThat(commands).contains("up", "topology apply");

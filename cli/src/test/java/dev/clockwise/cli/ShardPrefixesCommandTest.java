@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Sharding;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,26 @@ class ShardPrefixesCommandTest {
         assertThat(CommandRun.expecting(1, "diff " + fleet.topologyFile() + " " + draft)
                         .text())
                 .contains("unshardedNode b");
+    }
+
+    @Test
+    void binaryPrefixesAndFollowTagsAreWrittenAndKept() throws IOException {
+        write("tag: '{}', shardPrefixes: ['My App:', '用户:', { hex: 0010 }, { hex: 613a }], unshardedNode: b");
+        Path draft = fleet.folder().resolve("next.json");
+
+        assertThat(operator.run(1, "plan --follow-tags --shard-hex aced --unshard-hex 0010 --save " + draft)
+                        .text())
+                .contains("{ hex: aced } become sharded", "{ hex: 0010 } move to", "whose hash tag starts with");
+        assertThat(TopologyDocument.read(draft).sharding().orElseThrow())
+                .hasToString("shardPrefixes [My App:, a:, { hex: aced }, 用户:], followTags, unshardedNode b");
+        JsonNode shown =
+                CommandRun.expecting(0, "topology show --json -t " + draft).json();
+        assertThat(shown.findValue("sharding"))
+                .hasToString("{\"shardPrefixes\":[\"My App:\",\"a:\",\"用户:\"],\"shardPrefixesHex\":[\"aced\"],"
+                        + "\"followTags\":true,\"unshardedNode\":\"b\"}");
+        assertThat(operator.run(2, "plan --shard-hex 0xac").err())
+                .hasLineCount(1)
+                .contains("two digits for each byte");
     }
 
     @Test

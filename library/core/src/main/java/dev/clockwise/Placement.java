@@ -8,6 +8,7 @@ import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.Ownership;
 import dev.clockwise.placement.PartialPlacement;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -105,9 +106,25 @@ public interface Placement {
         return true;
     }
 
-    /** Returns whether some key that starts with {@code prefix} is {@linkplain #isSharded sharded}. */
+    /** Like {@link #mayShard(byte[])}, for the UTF-8 bytes of a text. */
     default boolean mayShard(String prefix) {
+        return mayShard(prefix.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns whether some key that starts with {@code prefix} is {@linkplain #isSharded sharded}. If keys {@linkplain
+     * Sharding#withFollowTags follow their tags}, only a hash tag that opens within the prefix is considered.
+     */
+    default boolean mayShard(byte[] prefix) {
         return true;
+    }
+
+    /**
+     * Returns the shard prefixes that each suffice to shard a key, by its start or by the hash tag that it follows. The
+     * list is empty for an unsharded key, and for a topology without {@link Sharding}.
+     */
+    default List<ShardPrefix> shardPrefixesOf(byte[] key) {
+        return List.of();
     }
 
     /**

@@ -271,7 +271,12 @@ public final class Topology {
         Fingerprint.Builder fields = new Fingerprint.Builder(kind).add(rule.type());
         options.forEach(fields::add);
         if (sharding != null) {
-            sharding.prefixes().forEach(prefix -> fields.add("shard-prefix=" + prefix));
+            for (ShardPrefix prefix : sharding.allPrefixes()) {
+                fields.add(prefix.isPlainAscii() ? "shard-prefix=" + prefix : "shard-prefix-hex=" + prefix.hex());
+            }
+            if (sharding.followsTags()) {
+                fields.add("follow-tags");
+            }
             fields.add("unsharded-node=" + sharding.unshardedNode());
         }
         return fields.add("replicas=" + replicas);

@@ -2,11 +2,13 @@ package dev.clockwise;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,50 @@ class ShardingTest {
             }
         }
         assertThat(Balance.of(some).nodes()).isEqualTo(Balance.of(all).nodes());
+    }
+
+    @Test
+    void keysFollowTheirTagsOnlyWithTheOption() {
+        Sharding sharding = Sharding.of(List.of("cart:", "lock:"), "b").withFollowTags(true);
+        Placement following = Placement.of(ALL.withSharding(sharding));
+        Placement plain = Placement.of(ALL.withSharding(sharding.withFollowTags(false)));
+
+        for (int i = 0; i < 50; i++) {
+            assertThat(following.owners("channel:{cart:" + i + "}", 2)).isEqualTo(following.owners("cart:" + i, 2));
+            assertThat(following.owner("bull:{cart:" + i + "}")).isEqualTo(following.owner("bull:"));
+            assertThat(plain.owner("channel:{cart:" + i + "}").id()).isEqualTo("b");
+            for (String unsharded :
+                    List.of("x:{" + i + "}{cart:1}", "x:{cart}:" + i, "x:{cart:" + i, "x:{}cart:" + i)) {
+                assertThat(following.affinity(unsharded.getBytes(UTF_8))).isEmpty();
+            }
+        }
+        assertThat(following.shardPrefixesOf("lock:{cart:7}".getBytes(UTF_8))).hasToString("[cart:, lock:]");
+        assertThat(plain.shardPrefixesOf("lock:{cart:7}".getBytes(UTF_8))).hasToString("[lock:]");
+        assertThat(List.of("x:{", "x:{cart:7}:", "x:{user", "x:"))
+                .map(following::mayShard)
+                .containsExactly(true, true, false, false);
+    }
+
+    @Test
+    void prefixesMayBeAnyBytes() {
+        ShardPrefix serialized = ShardPrefix.parseHex("ACED0005");
+        Sharding sharding = Sharding.of(List.of(), "b")
+                .withPrefixes(List.of(
+                        serialized, ShardPrefix.of("用户:"), ShardPrefix.of("My App:"), ShardPrefix.parseHex("612a")));
+        Placement placement = Placement.of(ALL.withSharding(sharding));
+
+        for (byte[] key :
+                List.of(HexFormat.of().parseHex("aced000574"), "用户:7".getBytes(UTF_8), "My App:7".getBytes(UTF_8))) {
+            assertThat(placement.affinity(key)).isEqualTo(key);
+        }
+        assertThat(placement.affinity("用:7".getBytes(UTF_8))).isEmpty();
+        assertThat(placement.mayShard("用")).isTrue();
+        assertThat(sharding.prefixes()).containsExactly("My App:", "用户:");
+        assertThat(sharding.allPrefixes()).hasToString("[My App:, { hex: 612a }, { hex: aced0005 }, 用户:]");
+        assertThat(ShardPrefix.parseHex("613a")).isEqualTo(ShardPrefix.of("a:"));
+        for (String text : List.of("", "a*", "a\n", "\ufffd", "\ud800", "用".repeat(43))) {
+            assertThatIllegalArgumentException().isThrownBy(() -> ShardPrefix.of(text));
+        }
     }
 
     @Test
@@ -76,6 +122,10 @@ class ShardingTest {
                         ALL,
                         SOME,
                         ALL.withSharding(Sharding.of(List.of(), "b")),
+                        ALL.withSharding(Sharding.of(List.of("sess:"), "b").withFollowTags(true)),
+                        ALL.withSharding(Sharding.of(List.of("aced"), "b")),
+                        ALL.withSharding(
+                                Sharding.of(List.of(), "b").withPrefixes(List.of(ShardPrefix.parseHex("aced")))),
                         ALL.withSharding(Sharding.of(List.of("sess:"), "a"))))
                 .map(Topology::placementFingerprint)
                 .doesNotHaveDuplicates();

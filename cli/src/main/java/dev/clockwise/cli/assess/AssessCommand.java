@@ -2,7 +2,10 @@ package dev.clockwise.cli.assess;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.keys.KeySource;
+import dev.clockwise.cli.keys.PrefixArguments;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -13,9 +16,11 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.traffic.ChoiceAnalysis;
 import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.LiveMonitor;
 import dev.clockwise.inspect.traffic.PrefixAnalysis;
+import dev.clockwise.inspect.traffic.ShardingAnalysis;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.text.Formatting;
@@ -24,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +50,7 @@ import picocli.CommandLine.Parameters;
             "  clockwise assess redis://10.0.0.1:6379 --out fleet",
             "  clockwise assess redis://10.0.0.1:6379 --log monitor.log.gz --out fleet",
             "",
-            "Exits with 1 if no prefix is safe to shard, or a sampled command is unsupported. See docs/reference/assess.md."
+            "Exits with 1 if no prefix is safe to shard, a chosen one is unsafe or matches no key, or a sampled command is unsupported. See docs/reference/assess.md."
         })
 public final class AssessCommand extends ReportCommand {
 
@@ -65,6 +71,18 @@ public final class AssessCommand extends ReportCommand {
             paramLabel = "FILE",
             description = "Read saved MONITOR output instead (- for standard input).")
     private @Nullable Path log;
+
+    @Option(
+            names = "--shard",
+            paramLabel = "PREFIX",
+            description = "Judge this shard prefix instead of proposing some. Repeatable.")
+    private List<String> prefixes = List.of();
+
+    @Option(names = "--shard-hex", paramLabel = "HEX", description = "Like --shard, for a binary prefix such as aced.")
+    private List<String> hexPrefixes = List.of();
+
+    @Option(names = "--shard-all", description = "Judge a placement that shards every key.")
+    private boolean shardAll;
 
     @Mixin
     private NodeCredentialOptions credentials = new NodeCredentialOptions();
@@ -89,8 +107,9 @@ public final class AssessCommand extends ReportCommand {
         Node node = Node.of(RouterFiles.NODE_ID)
                 .withAddress(address == null ? null : address.replaceFirst("^(rediss?://[^/]+)/\\d+$", "$1"));
         NodeAddress.of(node); // rejects an invalid address
+        Topology choice = parseChoice();
         RouterFiles files = directory == null ? null : new RouterFiles(directory, node, credentials);
-        AssessReport report = assess(node, duration);
+        AssessReport report = assess(node, duration, choice);
         if (files != null) {
             files.create(report);
         }
@@ -108,8 +127,19 @@ public final class AssessCommand extends ReportCommand {
         return report.hasProblem() ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 
-    private AssessReport assess(Node node, int duration) {
-        PrefixAnalysis analysis = new PrefixAnalysis(Placement.of(RouterFiles.BASE));
+    /** Returns the topology that the user has chosen, without its address, or null if prefixes are to be proposed. */
+    private @Nullable Topology parseChoice() {
+        Set<ShardPrefix> chosen = PrefixArguments.parseShard(prefixes, hexPrefixes);
+        if (shardAll && !chosen.isEmpty()) {
+            throw new CliException("--shard-all cannot be combined with --shard or --shard-hex: remove one of them");
+        }
+        return shardAll ? RouterFiles.BASE : chosen.isEmpty() ? null : RouterFiles.sharding(chosen);
+    }
+
+    private AssessReport assess(Node node, int duration, @Nullable Topology choice) {
+        ShardingAnalysis analysis = choice == null
+                ? new PrefixAnalysis(Placement.of(RouterFiles.BASE))
+                : new ChoiceAnalysis(Placement.of(choice));
         TrafficAnalyzer traffic;
         ServerSample sample = ServerSample.NONE;
         if (address == null) {
@@ -119,9 +149,7 @@ public final class AssessCommand extends ReportCommand {
                     BlockingNodeClient server = new BlockingNodeClient(factory, node, Long.MAX_VALUE)) {
                 traffic = TrafficAnalyzer.of(server, analysis::add);
                 sample = BusyIndicator.run(
-                        terminal,
-                        "sampling keys",
-                        () -> ServerSample.take(factory, server, analysis, traffic.requirements()));
+                        terminal, "sampling keys", () -> ServerSample.take(factory, server, analysis, traffic));
             } catch (MoveException e) {
                 throw new CliException(
                         e.getMessage() + "; check the address, the login (--nodes-password-file) and its permissions",
@@ -138,7 +166,7 @@ public final class AssessCommand extends ReportCommand {
             }
         }
         traffic.finish();
-        return new AssessReport(analysis.rows(traffic.missedKeysReason()), sample, traffic, coverage);
+        return new AssessReport(analysis.rows(traffic.missedKeysReason()), choice, sample, traffic, coverage);
     }
 
     private Coverage watch(Node node, int duration, TrafficAnalyzer traffic) {

@@ -1,34 +1,61 @@
 package dev.clockwise.cli.assess;
 
+import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
+import dev.clockwise.Sharding;
+import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.inspect.traffic.Coverage;
-import dev.clockwise.inspect.traffic.PrefixAnalysis.Row;
+import dev.clockwise.inspect.traffic.PrefixRow;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The result of {@code clockwise assess}. The coverage is null for a saved log. */
+/** The result of {@code clockwise assess}. The choice is null if prefixes were proposed, and the coverage for a saved log. */
 record AssessReport(
-        List<Row> rows,
+        List<PrefixRow> rows,
+        @Nullable Topology choice,
         ServerSample sample,
         TrafficAnalyzer traffic,
         @Nullable Coverage coverage) {
 
     private static final int NODES = 3;
-    private static final int MAX_ROWS_PER_VERDICT = 10;
+    private static final int MAX_UNSHARDED_ROWS = 10;
 
-    List<String> shardPrefixes() {
-        return rows.stream().filter(Row::sharded).map(Row::prefix).sorted().toList();
+    /** Returns the proposed or chosen topology, with one node that has no address. */
+    Topology topology() {
+        return choice != null
+                ? choice
+                : RouterFiles.sharding(
+                        safeRows().flatMap(row -> row.shardPrefix().stream()).toList());
+    }
+
+    private Stream<PrefixRow> safeRows() {
+        return rows.stream().filter(PrefixRow::sharded);
+    }
+
+    /** Returns the rows of the chosen prefixes that are unsafe or match no key. */
+    private List<PrefixRow> rejectedChoices() {
+        return rows.stream()
+                .filter(row -> choice != null
+                        && !row.sharded()
+                        && (shardsAll() || !row.prefix().isEmpty()))
+                .toList();
+    }
+
+    private boolean shardsAll() {
+        return topology().sharding().isEmpty();
     }
 
     boolean splitsTransactions() {
-        return rows.stream().anyMatch(row -> row.sharded() && row.batches());
+        return Stream.concat(safeRows(), rejectedChoices().stream()).anyMatch(PrefixRow::batches);
     }
 
     int databases() {
@@ -36,37 +63,77 @@ record AssessReport(
     }
 
     boolean hasProblem() {
-        return shardPrefixes().isEmpty()
+        return safeRows().findAny().isEmpty()
+                || !rejectedChoices().isEmpty()
                 || !traffic.requirements().unsupported().isEmpty();
     }
 
     private long largestNodeBytes() {
-        double sharded =
-                rows.stream().filter(Row::sharded).mapToDouble(Row::bytes).sum();
-        return Math.round(sample.bytes() - sharded + sharded / NODES);
+        Placement placement = Placement.of(topology());
+        for (int node = 2; node <= NODES; node++) {
+            placement = placement.plus("redis-" + node);
+        }
+        return sample.largestNodeBytes(placement);
     }
 
     private double keyCommands() {
-        return rows.stream().mapToDouble(Row::commands).sum();
+        return rows.stream().mapToDouble(PrefixRow::commands).sum();
+    }
+
+    /** Returns the remarks that suggest a failure after sharding. */
+    private List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (!traffic.missedCommands().isEmpty()) {
+            warnings.add(
+                    "The server has counted "
+                            + Formatting.list(
+                                    traffic.missedCommands(),
+                                    traffic.missedCommands().size())
+                            + ", but the sample missed them. They can combine keys: rehearse until they have run through the router.");
+        }
+        for (PrefixRow row : rejectedChoices()) {
+            warnings.add(
+                    row.databases().isEmpty()
+                            ? "No sampled key starts with " + label(row)
+                                    + ": a shard prefix is literal text, without wildcards or escapes; for binary keys, use --shard-hex."
+                            : "Sharding " + label(row) + " is not safe (" + row.reason() + "): " + row.example());
+        }
+        return warnings;
     }
 
     private List<String> notes() {
-        List<String> notes = new ArrayList<>(traffic.requirements().notes(shardPrefixes()));
+        List<String> notes = new ArrayList<>(
+                traffic.requirements().notes(safeRows().map(PrefixRow::prefix).toList()));
         if (coverage != null && coverage.isCutShort()) {
             notes.add(describeGaps(coverage));
         }
         if (keyCommands() == 0 && (coverage == null || !coverage.isCutShort())) {
-            notes.add(
-                    "No command used a key, so all keys stay together: assess again while the applications are busy.");
-        } else if (shardPrefixes().isEmpty()) {
+            notes.add("No command used a key, so " + (choice == null ? "all keys stay together" : "nothing was checked")
+                    + ": assess again while the applications are busy.");
+        } else if (choice == null && safeRows().findAny().isEmpty()) {
             notes.add("No prefix is known to be safe, so added nodes would stay empty: see docs/reference/assess.md.");
         }
         if (sample.keys() > 0 && sample.bytes() == 0) {
             notes.add("The server denies MEMORY USAGE, so sizes are unknown.");
         }
         if (traffic.invalidLines() > 0) {
-            notes.add("Skipped " + Formatting.plural(traffic.invalidLines(), "line")
-                    + " with a truncated command or other text.");
+            notes.add("The log has " + Formatting.plural(traffic.invalidLines(), "line")
+                    + " with a truncated command or other text: record whole lines, with redis-cli monitor > FILE.");
+        }
+        if (traffic.endsAbruptly()) {
+            notes.add("The compressed log is incomplete, and was read up to its end.");
+        }
+        if (safeRows().anyMatch(PrefixRow::hasSerializedLength)) {
+            notes.add(
+                    "A Java-serialized key starts with its length, so each length has its own prefix, and keys of other"
+                            + " lengths stay together. To judge sharding all of them, pass --shard-hex aced000574.");
+        }
+        List<String> splitWrites =
+                safeRows().filter(PrefixRow::splitWrites).map(this::label).toList();
+        if (!splitWrites.isEmpty()) {
+            notes.add("MSET writes several keys of " + Formatting.list(splitWrites, 5)
+                    + ". It is then atomic only within each node:"
+                    + " clients can see it half applied, and a node failure can leave it so.");
         }
         if (splitsTransactions()) {
             notes.add(
@@ -76,7 +143,8 @@ record AssessReport(
         if (traffic.requirements().needsExactSubscribers()) {
             notes.add("PUBSUB NUMSUB needs \"subscribers: exact\", which uses node connections for each subscriber.");
         }
-        notes.add("A sample can miss rare commands, such as those of a nightly job.");
+        notes.add(
+                "A sample can miss rare commands, such as those of a nightly job. A router with one node records them: see docs/reference/rehearsal.md.");
         return notes;
     }
 
@@ -114,28 +182,32 @@ record AssessReport(
                 .unsupported()
                 .forEach((command, reason) ->
                         terminal.println(Styled.warning("Unsupported: " + command + " (" + reason + ")")));
+        warnings().forEach(warning -> terminal.println(Styled.warning("Warning: " + warning)));
         notes().forEach(terminal::println);
     }
 
     private void addRows(TextTable table, boolean sharded) {
-        List<Row> matching =
+        List<PrefixRow> matching =
                 rows.stream().filter(row -> row.sharded() == sharded).toList();
-        int shown = matching.size() > MAX_ROWS_PER_VERDICT ? MAX_ROWS_PER_VERDICT - 1 : matching.size();
-        for (Row row : matching.subList(0, shown)) {
-            addRow(
-                    table,
-                    row.prefix().isEmpty() ? "(other keys)" : row.prefix(),
-                    List.of(row),
-                    verdict(row) + ": " + row.reason(),
-                    row.example());
+        int shown = sharded || choice != null || matching.size() <= MAX_UNSHARDED_ROWS
+                ? matching.size()
+                : MAX_UNSHARDED_ROWS - 1;
+        for (PrefixRow row : matching.subList(0, shown)) {
+            addRow(table, label(row), List.of(row), verdict(row) + ": " + row.reason(), row.example());
         }
-        List<Row> rest = matching.subList(shown, matching.size());
+        List<PrefixRow> rest = matching.subList(shown, matching.size());
         if (!rest.isEmpty()) {
             addRow(table, "(" + rest.size() + " more)", rest, verdict(rest.get(0)), "see --json");
         }
     }
 
-    private void addRow(TextTable table, String label, List<Row> group, String verdict, String example) {
+    private String label(PrefixRow row) {
+        return row.shardPrefix()
+                .map(ShardPrefix::toString)
+                .orElseGet(() -> shardsAll() ? "(all keys)" : "(other keys)");
+    }
+
+    private void addRow(TextTable table, String label, List<PrefixRow> group, String verdict, String example) {
         table.addRow(
                 label,
                 group.stream()
@@ -144,8 +216,8 @@ record AssessReport(
                         .sorted()
                         .map(String::valueOf)
                         .collect(Collectors.joining(",")),
-                percent(group.stream().mapToDouble(Row::bytes).sum(), (double) sample.bytes()),
-                percent(group.stream().mapToDouble(Row::commands).sum(), keyCommands()),
+                percent(group.stream().mapToDouble(PrefixRow::bytes).sum(), (double) sample.bytes()),
+                percent(group.stream().mapToDouble(PrefixRow::commands).sum(), keyCommands()),
                 verdict,
                 example);
     }
@@ -154,7 +226,7 @@ record AssessReport(
         return total == 0 ? "-" : Formatting.percent(part / total);
     }
 
-    private static String verdict(Row row) {
+    private static String verdict(PrefixRow row) {
         return row.sharded() ? "shard" : "together";
     }
 
@@ -178,7 +250,16 @@ record AssessReport(
                 .objects(
                         "prefixes",
                         rows,
-                        row -> json.text("prefix", row.prefix())
+                        row -> json.text(
+                                        "prefix",
+                                        row.prefix().isEmpty()
+                                                ? ""
+                                                : row.shardPrefix()
+                                                        .flatMap(ShardPrefix::text)
+                                                        .orElse(null))
+                                .text(
+                                        "prefixHex",
+                                        row.shardPrefix().map(ShardPrefix::hex).orElse(""))
                                 .raw("databases", row.databases().toString())
                                 .numberOrNull(
                                         "memoryShare", sized ? Double.valueOf(row.bytes() / sample.bytes()) : null)
@@ -186,7 +267,11 @@ record AssessReport(
                                 .text("verdict", verdict(row))
                                 .text("reason", row.reason())
                                 .text("example", row.example()))
-                .array("shardPrefixes", shardPrefixes(), json::text)
+                .prefixes(
+                        "shardPrefixes",
+                        topology().sharding().map(Sharding::allPrefixes).orElse(List.of()))
+                .bool("shardAll", shardsAll())
+                .array("missedCommands", traffic.missedCommands(), json::text)
                 .number("databases", databases())
                 .text("transactions", splitsTransactions() ? "split" : "one-node")
                 .text("subscribers", traffic.requirements().needsExactSubscribers() ? "exact" : "shared")
@@ -194,6 +279,9 @@ record AssessReport(
                         "unsupported",
                         List.copyOf(traffic.requirements().unsupported().entrySet()),
                         entry -> json.text("command", entry.getKey()).text("reason", entry.getValue()))
-                .array("notes", notes(), json::text);
+                .array(
+                        "notes",
+                        Stream.concat(warnings().stream(), notes().stream()).toList(),
+                        json::text);
     }
 }

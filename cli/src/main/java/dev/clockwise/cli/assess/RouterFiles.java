@@ -1,6 +1,7 @@
 package dev.clockwise.cli.assess;
 
 import dev.clockwise.Node;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -69,6 +71,12 @@ final class RouterFiles {
         }
     }
 
+    /** Returns {@link #BASE} with shard prefixes, and with keys that follow their hash tags. */
+    static Topology sharding(Collection<ShardPrefix> prefixes) {
+        return BASE.withSharding(
+                Sharding.of(List.of(), NODE_ID).withPrefixes(prefixes).withFollowTags(true));
+    }
+
     private static String freeAddress(int preferredPort, Node node) {
         return "127.0.0.1:"
                 + IntStream.range(preferredPort, preferredPort + 100)
@@ -88,7 +96,7 @@ final class RouterFiles {
     void create(AssessReport report) {
         Topology topology = Topology.of(BASE.rule(), node)
                 .withDatabases(report.databases())
-                .withSharding(Sharding.of(report.shardPrefixes(), NODE_ID));
+                .withSharding(report.topology().sharding().orElse(null));
         try {
             Files.createDirectories(
                     Objects.requireNonNull(topologyFile.toAbsolutePath().getParent()));
@@ -142,7 +150,8 @@ final class RouterFiles {
         terminal.println("Wrote " + topologyFile + " and " + serverFile + ". Start a router:");
         terminal.println("  " + upCommand());
         terminal.println("Point every client at " + listen
-                + ", without a password or TLS. Then add two empty servers, HOST2 and HOST3:");
+                + ", without a password or TLS. Run through it until every rare job has run,");
+        terminal.println("and read the rehearsal in clockwise status. Then add two empty servers, HOST2 and HOST3:");
         terminal.println("  " + moveCommand());
     }
 

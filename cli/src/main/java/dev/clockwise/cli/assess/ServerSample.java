@@ -1,14 +1,19 @@
 package dev.clockwise.cli.assess;
 
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.inspect.traffic.PrefixAnalysis;
-import dev.clockwise.inspect.traffic.RouterRequirements;
+import dev.clockwise.inspect.traffic.ShardingAnalysis;
+import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,31 +23,32 @@ import java.util.Map;
  * @param bytes the estimated memory of all keys, or 0 if it is unknown
  * @param databases the number of databases that the server offers, up to the default of Redis
  */
-record ServerSample(long keys, long sampledKeys, long bytes, int databases) {
+record ServerSample(long keys, long sampledKeys, long bytes, int databases, List<SampledKey> sizes) {
+
+    /** A key, with the memory of all keys that it represents. */
+    record SampledKey(
+            @SuppressWarnings("ArrayRecordComponent") byte[] name, double bytes) {}
 
     private static final int DEFAULT_DATABASES = 16;
     private static final int MAX_KEYS = 20_000;
 
-    static final ServerSample NONE = new ServerSample(0, 0, 0, DEFAULT_DATABASES);
+    static final ServerSample NONE = new ServerSample(0, 0, 0, DEFAULT_DATABASES, List.of());
 
     /**
      * Adds some keys of each database to the analysis. SCAN returns them in hash order, which is independent of
      * prefixes.
      */
     static ServerSample take(
-            NodeClientFactory factory,
-            BlockingNodeClient server,
-            PrefixAnalysis analysis,
-            RouterRequirements requirements) {
+            NodeClientFactory factory, BlockingNodeClient server, ShardingAnalysis analysis, TrafficAnalyzer traffic) {
         InfoReply info = InfoReply.parse(server.call("INFO", "all").toString());
         requirePrimary(NodeClientFactory.hostAndPort(server.node()), info);
-        requirements.addStatistics(info);
+        traffic.addStatistics(info);
         Map<Integer, Long> keysByDatabase = info.keysByDatabase();
         long total = 0;
         long sampled = 0;
-        double bytes = 0;
+        List<SampledKey> sizes = new ArrayList<>();
         for (Map.Entry<Integer, Long> database : keysByDatabase.entrySet()) {
-            requirements.addDatabase(database.getKey());
+            traffic.requirements().addDatabase(database.getKey());
             try (BlockingNodeClient client =
                     new BlockingNodeClient(factory, server.node(), database.getKey(), Long.MAX_VALUE)) {
                 List<byte[]> keys = new ArrayList<>();
@@ -52,12 +58,13 @@ record ServerSample(long keys, long sampledKeys, long bytes, int databases) {
                 long count = client.isScanComplete() ? keys.size() : database.getValue();
                 for (int i = 0; i < keys.size(); i += BlockingNodeClient.BATCH_SIZE) {
                     List<byte[]> batch = keys.subList(i, Math.min(keys.size(), i + BlockingNodeClient.BATCH_SIZE));
-                    bytes += measure(client, batch, (double) count / keys.size(), analysis);
+                    sizes.addAll(measure(client, batch, (double) count / keys.size(), analysis));
                 }
                 total += count;
                 sampled += keys.size();
             }
         }
+        double bytes = sizes.stream().mapToDouble(SampledKey::bytes).sum();
         if (sampled < total && bytes > 0) { // the sample may have missed a few large keys
             bytes = Math.max(bytes, (double) info.number("used_memory_dataset"));
         }
@@ -65,11 +72,21 @@ record ServerSample(long keys, long sampledKeys, long bytes, int databases) {
         while (databases > 1 && server.send("SELECT", databases - 1) instanceof Value.Error) { // CONFIG is often denied
             databases--;
         }
-        return new ServerSample(total, sampled, Math.round(bytes), databases);
+        return new ServerSample(total, sampled, Math.round(bytes), databases, sizes);
     }
 
-    private static double measure(
-            BlockingNodeClient client, List<byte[]> keys, double weight, PrefixAnalysis analysis) {
+    /** Returns the memory of the fullest node under a placement. Memory that no sampled key explains counts as unsharded. */
+    long largestNodeBytes(Placement placement) {
+        Map<Node, Double> bytesByNode = new HashMap<>();
+        sizes.forEach(key -> bytesByNode.merge(placement.owner(key.name), key.bytes, Double::sum));
+        double unexplained =
+                bytes - sizes.stream().mapToDouble(SampledKey::bytes).sum();
+        bytesByNode.merge(placement.owner(Sharding.unshardedKey()), unexplained, Double::sum);
+        return Math.round(Collections.max(bytesByNode.values()));
+    }
+
+    private static List<SampledKey> measure(
+            BlockingNodeClient client, List<byte[]> keys, double weight, ShardingAnalysis analysis) {
         List<Value> types = client.callForEachKey("TYPE", keys);
         List<Value> sizes = client.await(
                 "MEMORY",
@@ -77,16 +94,16 @@ record ServerSample(long keys, long sampledKeys, long bytes, int databases) {
                         .pipeline(keys.stream()
                                 .map(key -> RespConversions.command("MEMORY", "USAGE", key))
                                 .toList()));
-        double total = 0;
+        List<SampledKey> measured = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             if (!types.get(i).toString().equals("none")) {
                 double bytes = sizes.get(i) instanceof Value.Number size ? weight * size.number() : 0;
                 analysis.addKey(
                         client.async().database(), keys.get(i), types.get(i).toString(), bytes);
-                total += bytes;
+                measured.add(new SampledKey(keys.get(i), bytes));
             }
         }
-        return total;
+        return measured;
     }
 
     private static void requirePrimary(String server, InfoReply info) {

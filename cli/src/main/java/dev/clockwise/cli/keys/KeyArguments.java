@@ -48,12 +48,16 @@ public final class KeyArguments {
         return position;
     }
 
-    /** Returns the argument unchanged, or fails if the JVM did not decode it as valid UTF-8. */
-    public static String requireUtf8(String label, String argument) {
-        boolean ascii = argument.chars().allMatch(c -> c < 128);
+    /** Returns whether the JVM has decoded an argument as valid UTF-8. */
+    static boolean isUtf8(String argument) {
         boolean isUtf8Locale =
                 Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")).equals(StandardCharsets.UTF_8);
-        if (!ascii && (!isUtf8Locale || argument.indexOf('\ufffd') >= 0)) {
+        return argument.chars().allMatch(c -> c < 128) || (isUtf8Locale && argument.indexOf('\ufffd') < 0);
+    }
+
+    /** Returns the argument unchanged, or fails if the JVM did not decode it as valid UTF-8. */
+    public static String requireUtf8(String label, String argument) {
+        if (!isUtf8(argument)) {
             throw new CliException(
                     label + " \"" + argument
                             + "\" could not be decoded as UTF-8: pass it in a file or on standard input, or set LC_ALL=C.UTF-8");

@@ -20,13 +20,17 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.SeenVersions;
+import dev.clockwise.inspect.StoredRehearsal;
+import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.mover.move.Mover;
+import dev.clockwise.mover.preflight.PrefixCheck;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.preflight.RehearsalCheck;
 import dev.clockwise.mover.preflight.TrafficCheck;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.mover.value.BigKey;
@@ -103,6 +107,8 @@ public final class MoveCommand implements Callable<Integer> {
     private boolean replicated;
 
     private boolean onlyDatabasesChange;
+
+    private UnshardAdvice unshardAdvice = UnshardAdvice.NONE;
 
     /** The topologies whose Redis nodes receive progress reports. Routers show these reports on their web page. */
     private List<Topology> progressTopologies = List.of();
@@ -225,9 +231,7 @@ public final class MoveCommand implements Callable<Integer> {
                 printText(() -> text.printDroppedDatabases(current.topology(), after));
                 Preflight surveyed = runPreflight(plan, options);
                 Preflight preflight = BusyIndicator.run(
-                        terminal,
-                        "sampling commands",
-                        () -> TrafficCheck.addTo(surveyed, current, after, options.nodeOptions()));
+                        terminal, "sampling commands", () -> checkKeyUse(surveyed, current, after, options));
                 if (targetOptions.hasDocuments()) {
                     preflight = preflight.withFindings(
                             plan.checkDocument(target.name(), target.revision().version()));
@@ -241,7 +245,7 @@ public final class MoveCommand implements Callable<Integer> {
                             surveyed.findings(), runPreflight(plan, options).findings());
                 }
             }
-            return run(location, source, options, plan::run);
+            return run(location, source, options, mover -> endRehearsal(plan.run(mover), current.topology()));
         }
     }
 
@@ -264,6 +268,19 @@ public final class MoveCommand implements Callable<Integer> {
         return BusyIndicator.run(terminal, "checking the servers", () -> plan.preflight(options, allKeys));
     }
 
+    /** Adds the findings on how clients use keys. The records are read last, so that they cover the sample. */
+    private Preflight checkKeyUse(Preflight surveyed, Revision current, Topology after, MoveOptions options) {
+        if (surveyed.hasFinding(PreflightFinding.Level.REFUSED)) {
+            return surveyed;
+        }
+        Preflight sampled = TrafficCheck.addTo(surveyed, current, after, options.nodeOptions())
+                .withFindings(PrefixCheck.check(current.topology(), after, options.nodeOptions()));
+        RehearsalCheck rehearsal = RehearsalCheck.of(current, after, options.nodeOptions());
+        unshardAdvice = UnshardAdvice.of(rehearsal.prefixesToUnshard(), targetOptions, spec);
+        jsonReport.add(unshardAdvice);
+        return sampled.withFindings(rehearsal.findings());
+    }
+
     /** Finishes the cleanup of an interrupted run of the same move. */
     private int resumeCleanup(
             TopologyLocation location, TopologySource source, MoveOptions options, MoveRecord lastMove) {
@@ -274,7 +291,23 @@ public final class MoveCommand implements Callable<Integer> {
                     + "; nothing was changed");
             return ExitCodes.PROBLEM_FOUND;
         }
-        return run(location, source, options, mover -> mover.move(lastMove.before(), lastMove.after()));
+        return run(
+                location,
+                source,
+                options,
+                mover -> endRehearsal(mover.move(lastMove.before(), lastMove.after()), lastMove.before()));
+    }
+
+    /** Deletes the records of a rehearsal if the fleet has grown from one node, and returns the outcome. */
+    private MoveOutcome endRehearsal(MoveOutcome outcome, Topology before) {
+        if (outcome.status() == MoveOutcome.Status.MOVED) {
+            try {
+                StoredRehearsal.deleteIfGrown(before, outcome.revision().topology(), credentials::applyTo);
+            } catch (MoveException e) {
+                terminal.warn("the records of the rehearsal were not deleted: " + e.getMessage());
+            }
+        }
+        return outcome;
     }
 
     private void showPlan(NamedTopology before, NamedTopology after) {
@@ -298,6 +331,9 @@ public final class MoveCommand implements Callable<Integer> {
             printText(() -> text.printEstimate(preflight, throttle, replicated));
         }
         printText(() -> text.printFindings(preflight));
+        if (!(force && yes)) {
+            printText(() -> unshardAdvice.lines().forEach(terminal::println));
+        }
         if (preflight.hasFinding(PreflightFinding.Level.REFUSED)
                 || (preflight.hasFinding(PreflightFinding.Level.RISK) && !force)) {
             return false;

@@ -16,6 +16,7 @@ final class MoveJson {
 
     private @Nullable Consumer<Json> plan;
     private @Nullable Preflight preflight;
+    private UnshardAdvice unshard = UnshardAdvice.NONE;
     private @Nullable MoveOutcome outcome;
 
     void add(ChangePlan section) {
@@ -28,6 +29,10 @@ final class MoveJson {
 
     void add(Preflight section) {
         preflight = section;
+    }
+
+    void add(UnshardAdvice section) {
+        unshard = section;
     }
 
     void add(MoveOutcome section) {
@@ -45,7 +50,7 @@ final class MoveJson {
         json.objectOrNull("outcome", outcome, section -> writeOutcome(section, json));
     }
 
-    private static void writePreflight(Preflight preflight, Json json) {
+    private void writePreflight(Preflight preflight, Json json) {
         json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).bool("sawAll", preflight.exact());
         json.objects(
                 "bigKeys",
@@ -61,6 +66,7 @@ final class MoveJson {
         json.objects("gains", preflight.gains(), writeGain);
         json.objectOrNull("unsharded", preflight.unsharded(), writeGain);
         writeFindings(preflight.findings(), json);
+        json.prefixes("unshard", unshard.prefixes()).text("unshardCommand", unshard.command());
     }
 
     static void writeFindings(List<PreflightFinding> findings, Json json) {

@@ -69,13 +69,25 @@ final class TopologyChanges {
         if (before.databases() != after.databases()) {
             changes.add(new Change(null, "databases", "" + before.databases(), "" + after.databases()));
         }
-        Function<Sharding, String> prefixes = sharding -> sharding.prefixes().toString();
+        Function<Sharding, String> prefixes = sharding -> sharding.allPrefixes().toString();
         addIfChanged(
                 changes,
                 null,
                 "shardPrefixes",
                 before.sharding().map(prefixes).orElse(null),
                 after.sharding().map(prefixes).orElse(null));
+        addIfChanged(
+                changes,
+                null,
+                "followTags",
+                before.sharding()
+                        .filter(Sharding::followsTags)
+                        .map(sharding -> "true")
+                        .orElse(null),
+                after.sharding()
+                        .filter(Sharding::followsTags)
+                        .map(sharding -> "true")
+                        .orElse(null));
         addIfChanged(
                 changes,
                 null,

@@ -2,9 +2,11 @@ package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.RenamedNodes;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.nio.charset.StandardCharsets;
@@ -44,6 +46,7 @@ record UnshardedKeys(
         boolean changed = (from == null || to == null)
                 ? isPresent()
                 : !isSameServer(from, to)
+                        || from.followsTags() != to.followsTags()
                         || uncovered(oldPlacement, newPlacement).findAny().isPresent()
                         || uncovered(newPlacement, oldPlacement).findAny().isPresent();
         return changed
@@ -71,8 +74,8 @@ record UnshardedKeys(
                 : prefixesOf(before()).equals(prefixesOf(after())) ? "sharded key" : "other sharded key";
     }
 
-    private static Optional<List<String>> prefixesOf(Topology topology) {
-        return topology.sharding().map(Sharding::prefixes);
+    private static Optional<Sharding> prefixesOf(Topology topology) {
+        return topology.sharding().map(sharding -> sharding.withUnshardedNode(""));
     }
 
     List<String> describe() {
@@ -89,6 +92,10 @@ record UnshardedKeys(
                     .forEach(prefix -> lines.add("Keys that start with " + prefix + " become sharded."));
             uncovered(oldPlacement, newPlacement)
                     .forEach(prefix -> lines.add("Keys that start with " + prefix + " move to the unsharded node."));
+            if (from.followsTags() != to.followsTags()) {
+                lines.add("Keys whose hash tag starts with a shard prefix "
+                        + (to.followsTags() ? "become sharded." : "no longer follow that tag."));
+            }
             if (after().replicas() > 1 && !holders(oldPlacement).equals(holders(newPlacement))) {
                 lines.add("The copies of all unsharded keys are on " + holders(newPlacement) + " (were on "
                         + holders(oldPlacement) + ").");
@@ -98,7 +105,7 @@ record UnshardedKeys(
         } else if (from != null) {
             lines.add("The unsharded keys of " + from.unshardedNode() + " are spread over the nodes.");
         }
-        if (to != null && to.prefixes().isEmpty()) {
+        if (to != null && to.allPrefixes().isEmpty()) {
             lines.add("No prefix is sharded: add one with --shard PREFIX.");
         }
         if (isPresent() && counts != null) {
@@ -117,10 +124,11 @@ record UnshardedKeys(
     /** Returns the shard prefixes and tag prefixes of a placement that are unsharded in another, quoted. */
     private static Stream<String> uncovered(Placement placement, Placement other) {
         return Stream.concat(
-                        placement.topology().sharding().orElseThrow().prefixes().stream(),
-                        placement.keyHash().tagPrefixes().stream())
-                .filter(prefix -> !other.isSharded(prefix.getBytes(StandardCharsets.US_ASCII), 0, prefix.length()))
-                .map(Formatting::quoted);
+                        placement.topology().sharding().orElseThrow().allPrefixes().stream(),
+                        placement.keyHash().tagPrefixes().stream()
+                                .map(prefix -> ShardPrefix.of(prefix.getBytes(StandardCharsets.US_ASCII))))
+                .filter(prefix -> !other.isSharded(prefix.bytes(), 0, prefix.bytes().length))
+                .map(ShardingFormat::quoted);
     }
 
     void write(Json json) {

@@ -4,6 +4,7 @@ import static dev.clockwise.server.admin.status.JsonFields.items;
 import static dev.clockwise.server.admin.status.JsonFields.object;
 import static dev.clockwise.server.admin.status.JsonFields.text;
 
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.server.admin.status.JsonFields;
 import dev.clockwise.server.admin.status.RouterView;
 import dev.clockwise.server.admin.status.RouterViewParser;
@@ -77,10 +78,17 @@ record FleetReport(Mapping fields, RouterView view) {
     }
 
     /** Returns the shard prefixes that caused rejections in the last day. Routers of earlier releases report none. */
-    Stream<String> prefixesToUnshard() {
+    Stream<ShardPrefix> prefixesToUnshard() {
         return fields.find("rejectionHistory") == null
                 ? Stream.empty()
-                : items(fields, "rejectionHistory").stream()
-                        .flatMap(entry -> JsonFields.texts(entry, "unshard").stream());
+                : items(fields, "rejectionHistory").stream().flatMap(entry -> prefixes(entry, "unshard"));
+    }
+
+    /** Reads a list of prefixes and its binary counterpart, which routers of earlier releases do not send. */
+    static Stream<ShardPrefix> prefixes(Mapping owner, String field) {
+        List<String> binary = owner.find(field + "Hex") == null ? List.of() : JsonFields.texts(owner, field + "Hex");
+        return Stream.concat(
+                JsonFields.texts(owner, field).stream().map(ShardPrefix::of),
+                binary.stream().map(ShardPrefix::parseHex));
     }
 }

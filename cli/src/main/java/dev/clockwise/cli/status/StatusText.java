@@ -5,12 +5,12 @@ import static dev.clockwise.server.admin.status.JsonFields.items;
 import static dev.clockwise.server.admin.status.JsonFields.number;
 import static dev.clockwise.server.admin.status.JsonFields.object;
 import static dev.clockwise.server.admin.status.JsonFields.text;
-import static dev.clockwise.server.admin.status.JsonFields.texts;
 
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.server.admin.status.CommandTarget;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.HashMap;
@@ -61,6 +61,7 @@ final class StatusText {
         printNodes(cluster);
         printProblems(items(health, "problems"));
         RejectionText.print(terminal, cluster);
+        RehearsalText.print(terminal, cluster);
         terminal.println();
         List<String> routers = items(cluster, "routers").stream()
                 .map(StatusText::describeRouter)
@@ -87,11 +88,15 @@ final class StatusText {
                 + (isNull(cluster, "hashTag") ? "" : ", hash tag " + text(cluster, "hashTag")) + ", "
                 + Formatting.plural((long) number(cluster, "databases"), "database"));
         if (cluster.find("sharding") instanceof Mapping sharding) {
-            List<String> prefixes = texts(sharding, "shardPrefixes").stream()
-                    .map(Formatting::quoted)
+            List<String> prefixes = FleetReport.prefixes(sharding, "shardPrefixes")
+                    .map(ShardingFormat::quoted)
                     .toList();
             terminal.println(
-                    "shard prefixes: " + (prefixes.isEmpty() ? "none" : Formatting.list(prefixes, MAX_PREFIXES)));
+                    "shard prefixes: " + (prefixes.isEmpty() ? "none" : Formatting.list(prefixes, MAX_PREFIXES))
+                            + (sharding.find("followTags") != null
+                                            && text(sharding, "followTags").equals("true")
+                                    ? "; keys follow their hash tags"
+                                    : ""));
         }
     }
 

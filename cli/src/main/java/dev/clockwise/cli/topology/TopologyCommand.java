@@ -27,6 +27,7 @@ public final class TopologyCommand {
                 new HistoryCommand(terminal),
                 new VersionDiffCommand(terminal),
                 new RollbackCommand(terminal),
-                new RoutersCommand(terminal));
+                new RoutersCommand(terminal),
+                new ClearRehearsalCommand(terminal));
     }
 }

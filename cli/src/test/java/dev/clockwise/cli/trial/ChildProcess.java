@@ -147,11 +147,16 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Waits for the process to exit, asserts that its exit code is 0, and returns the unread output. */
     String awaitSuccess() throws InterruptedException {
+        return awaitExit(0);
+    }
+
+    /** Like {@link #awaitSuccess}, for any exit code. */
+    String awaitExit(int code) throws InterruptedException {
         StringBuilder remainingOutput = new StringBuilder();
         for (String line = nextLine(); !line.equals(END_OF_OUTPUT); line = nextLine()) {
             remainingOutput.append(line).append('\n');
         }
-        assertThat(process.waitFor()).as("the exit code of %s", this).isZero();
+        assertThat(process.waitFor()).as("the exit code of %s", this).isEqualTo(code);
         return remainingOutput.toString();
     }
 

@@ -14,28 +14,32 @@ import java.util.List;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
 public final class KeyPrefixes {
 
-    private static final int MAX_COUNT = 64;
-    private static final int MAX_LENGTH = 128;
+    /** The maximum number of prefixes. */
+    public static final int MAX_COUNT = 64;
+
+    /** The maximum length of a prefix in bytes. */
+    public static final int MAX_LENGTH = 128;
 
     /** The prefixes, sorted so that scanning backward finds the longest match first. */
-    private final List<String> texts;
-
     private final byte[][] bytes;
 
-    private KeyPrefixes(List<String> texts) {
-        this.texts = texts;
-        this.bytes = texts.stream()
-                .map(text -> text.getBytes(StandardCharsets.US_ASCII))
-                .toArray(byte[][]::new);
+    private final List<String> texts;
+
+    private KeyPrefixes(List<byte[]> prefixes) {
+        this.bytes = prefixes.stream().sorted(Arrays::compareUnsigned).toArray(byte[][]::new);
+        this.texts = Arrays.stream(bytes)
+                .map(prefix -> new String(prefix, StandardCharsets.ISO_8859_1))
+                .toList();
     }
 
-    /** Validates the prefixes. Their {@code kind} and a valid {@code example} appear in error messages. */
+    /** Validates ASCII prefixes. Their {@code kind} and a valid {@code example} appear in error messages. */
     public static KeyPrefixes of(String kind, Collection<String> prefixes, String example) {
         List<String> texts = prefixes.stream().distinct().sorted().toList();
-        if (texts.size() > MAX_COUNT) {
-            throw new IllegalArgumentException("at most " + MAX_COUNT + " " + kind + " prefixes are allowed (was "
-                    + texts.size() + "): combine them into fewer, shorter prefixes");
-        }
+        KeyPrefixes result = ofBytes(
+                kind,
+                texts.stream()
+                        .map(text -> text.getBytes(StandardCharsets.US_ASCII))
+                        .toList());
         for (String text : texts) {
             if (text.isEmpty() || text.length() > MAX_LENGTH || text.chars().anyMatch(c -> c <= ' ' || c > '~')) {
                 throw new IllegalArgumentException("a " + kind + " prefix must be 1 to " + MAX_LENGTH
@@ -43,12 +47,27 @@ public final class KeyPrefixes {
                         + "\"): use a prefix such as \"" + example + "\"");
             }
         }
-        return new KeyPrefixes(texts);
+        return result;
     }
 
-    /** Returns the prefixes, sorted. */
+    /** Takes ownership of distinct prefixes of a valid length. Their {@code kind} appears in error messages. */
+    public static KeyPrefixes ofBytes(String kind, List<byte[]> prefixes) {
+        if (prefixes.size() > MAX_COUNT) {
+            throw new IllegalArgumentException("at most " + MAX_COUNT + " " + kind + " prefixes are allowed (was "
+                    + prefixes.size() + "): combine them into fewer, shorter prefixes");
+        }
+        return new KeyPrefixes(prefixes);
+    }
+
+    /** Returns the prefixes, sorted, with one character per byte. */
     public List<String> texts() {
         return texts;
+    }
+
+    /** Returns whether the key has a hash tag that starts with one of the prefixes. */
+    public boolean matchesTag(HashTag tag, byte[] key, int offset, int length) {
+        int start = tag.start(key, offset, offset + length);
+        return start != offset && match(key, start, tag.end(key, offset, offset + length, start) - start) > 0;
     }
 
     /** Returns the length of the longest prefix that the key starts with, or 0 if none matches. */

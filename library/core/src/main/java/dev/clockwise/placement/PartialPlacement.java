@@ -6,13 +6,16 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
+import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The placement of a topology with {@link Sharding}. It delegates the sharded keys and all positions to the placement
@@ -30,6 +33,9 @@ public final class PartialPlacement implements Placement {
     private final ActiveNodes nodes;
     private final NodeOrder idOrder;
 
+    /** The hash tag that keys follow, or null if they follow none. */
+    private final @Nullable HashTag followedTag;
+
     /** The index of the unsharded keys' owner among the active nodes. */
     private final int first;
 
@@ -38,6 +44,9 @@ public final class PartialPlacement implements Placement {
         this.sharding = sharding;
         this.sharded = sharded;
         this.nodes = new ActiveNodes(topology);
+        this.followedTag = sharding.followsTags() && sharded.hasPositions()
+                ? sharded.keyHash().tag()
+                : null;
         int count = nodes.count();
         this.idOrder = (start, step) -> (start + step) % count;
         this.first = IntStream.range(0, count)
@@ -56,13 +65,32 @@ public final class PartialPlacement implements Placement {
 
     @Override
     public boolean isSharded(byte[] bytes, int offset, int length) {
-        return sharding.matches(bytes, offset, length) || keyHash().tagPrefixLength(bytes, offset, length) > 0;
+        return sharding.matches(bytes, offset, length)
+                || keyHash().tagPrefixLength(bytes, offset, length) > 0
+                || (followedTag != null && sharding.matchesTag(followedTag, bytes, offset, length));
     }
 
     @Override
-    public boolean mayShard(String prefix) {
-        return Stream.concat(sharding.prefixes().stream(), keyHash().tagPrefixes().stream())
-                .anyMatch(listed -> listed.startsWith(prefix) || prefix.startsWith(listed));
+    public boolean mayShard(byte[] prefix) {
+        String start = new String(prefix, StandardCharsets.ISO_8859_1);
+        return sharding.allPrefixes().stream().anyMatch(listed -> listed.overlaps(prefix))
+                || keyHash().tagPrefixes().stream()
+                        .anyMatch(listed -> listed.startsWith(start) || start.startsWith(listed))
+                || (followedTag != null && mayStartShardedTag(followedTag, start));
+    }
+
+    private boolean mayStartShardedTag(HashTag tag, String start) {
+        int open = start.indexOf(tag.open());
+        byte[] rest = start.substring(open + 1).getBytes(StandardCharsets.ISO_8859_1);
+        return open >= 0 && sharding.allPrefixes().stream().anyMatch(listed -> listed.overlaps(rest));
+    }
+
+    @Override
+    public List<ShardPrefix> shardPrefixesOf(byte[] key) {
+        byte[] hashedPart = followedTag == null ? key : affinity(key);
+        return sharding.allPrefixes().stream()
+                .filter(prefix -> prefix.isPrefixOf(key) || prefix.isPrefixOf(hashedPart))
+                .toList();
     }
 
     @Override

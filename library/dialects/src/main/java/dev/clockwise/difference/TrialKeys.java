@@ -1,10 +1,13 @@
 package dev.clockwise.difference;
 
 import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
+import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +38,17 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
                         .toList());
     }
 
+    /** Returns keys that have a shard prefix and a number between two ASCII texts. */
+    private static TrialKeys around(String start, ShardPrefix prefix, String end) {
+        String head = start + new String(prefix.bytes(), StandardCharsets.ISO_8859_1);
+        return new TrialKeys(
+                start + prefix + 0 + end,
+                start + prefix + (SPECIAL_KEY_COUNT - 1) + end,
+                IntStream.range(0, SPECIAL_KEY_COUNT)
+                        .mapToObj(i -> (head + i + end).getBytes(StandardCharsets.ISO_8859_1))
+                        .toList());
+    }
+
     /** Returns the keys {@code user:0} to {@code user:19999}. */
     public static TrialKeys plain() {
         return of(PLAIN_KEY_COUNT, i -> "user:" + i);
@@ -48,11 +62,19 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
         PositionHash a = left.keyHash();
         PositionHash b = right.keyHash();
         List<TrialKeys> samples = new ArrayList<>();
-        Stream.of(left, right)
-                .flatMap(side -> side.topology().sharding().stream())
-                .flatMap(sharding -> sharding.prefixes().stream())
-                .distinct()
-                .forEach(prefix -> samples.add(of(SPECIAL_KEY_COUNT, i -> prefix + i)));
+        Set<ShardPrefix> shardPrefixes = new HashSet<>();
+        for (Placement side : List.of(left, right)) {
+            Sharding sharding = side.topology().sharding().orElse(null);
+            for (ShardPrefix prefix : sharding == null ? List.<ShardPrefix>of() : sharding.allPrefixes()) {
+                if (shardPrefixes.add(prefix)) {
+                    samples.add(around("", prefix, ""));
+                }
+                HashTag tag = side.keyHash().tag();
+                if (tag != null && sharding != null && sharding.followsTags()) {
+                    samples.add(around("lock:" + tag.open(), prefix, "" + tag.close()));
+                }
+            }
+        }
         if (a.equals(b)) {
             return samples;
         }

@@ -137,6 +137,7 @@ public final class LocalRouter implements AutoCloseable {
             throw e;
         }
         monitor = HealthMonitor.startFor(router, source);
+        router.rehearsal().start();
         uri = URI.create(
                 "redis://default:" + password + "@127.0.0.1:" + ((InetSocketAddress) channel.localAddress()).getPort());
     }

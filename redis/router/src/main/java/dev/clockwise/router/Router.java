@@ -74,6 +74,7 @@ public final class Router implements AutoCloseable {
             commands = router.newCommandHandler(loop, ClientPolicy.JAVA_API);
             sharedClient = new InProcessClient(loop, commands, Limits.DEFAULT);
             monitor = HealthMonitor.startFor(router, source);
+            router.rehearsal().start();
         } catch (RuntimeException e) {
             loops.close();
             throw e;

@@ -13,6 +13,7 @@
  * standalone, *.routing         the backends
  * replication, batch            copying, failover and resync; their flow control, which the mover shares
  * backend, reads, catalog       the backend interface; replica reads; the nodes' commands and scripts
+ * rehearsal                     records of the commands that would fail if one node became several
  * route, client, rejection      the planner; flow control and reply ordering; counts of rejected commands
  * fleet, cluster                routing tables and node health; Redis Cluster discovery
  * membership, resharding        the sync state of replicated servers; support for moves

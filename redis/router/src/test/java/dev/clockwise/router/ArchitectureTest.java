@@ -43,6 +43,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.cluster",
                         "dev.clockwise.router.rejection",
+                        "dev.clockwise.router.rehearsal",
                         "dev.clockwise.router.client",
                         "dev.clockwise.router.route",
                         "dev.clockwise.router.catalog",

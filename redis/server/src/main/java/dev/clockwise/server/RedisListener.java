@@ -159,6 +159,7 @@ public final class RedisListener implements AutoCloseable {
             if (detect) {
                 hotKeys.startReviewing(router);
             }
+            router.rehearsal().start();
             FleetLog.warnAboutLikelyMistakes(
                     "cluster " + options.clusterName(), router.fleet().table().revision());
             return new RedisListener(threads, ownsThreads, source, router, hotKeys, options);

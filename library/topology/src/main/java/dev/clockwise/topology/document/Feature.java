@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.NativeRule;
@@ -11,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * A field of the topology document that older releases reject. Each has a feature level. A process announces the
- * highest level that it understands in the names of its connections, as in {@code NAME/f3/ID}. Older releases read the
+ * highest level that it understands in the names of its connections, as in {@code NAME/f4/ID}. Older releases read the
  * level as part of {@code NAME}.
  *
  * @hidden internal
@@ -32,7 +33,19 @@ public enum Feature {
     JUMPBACK(3, "type: jumpback", topology -> topology.rule() instanceof JumpBackRule),
 
     /** The dialect of redis-rb 5. */
-    REDIS_RB_5(3, "dialect: redis-rb-5", topology -> topology.rule().type().equals("redis-rb-5"));
+    REDIS_RB_5(3, "dialect: redis-rb-5", topology -> topology.rule().type().equals("redis-rb-5")),
+    /** Keys that follow their hash tags. */
+    FOLLOW_TAGS(
+            4,
+            ShardingFormat.FOLLOW_TAGS,
+            topology -> topology.sharding().filter(Sharding::followsTags).isPresent()),
+    /** Shard prefixes with spaces, UTF-8 text or binary bytes. */
+    NON_ASCII_PREFIXES(
+            4,
+            ShardingFormat.PREFIXES + " with spaces or non-ASCII bytes",
+            topology -> topology.sharding().stream()
+                    .flatMap(sharding -> sharding.allPrefixes().stream())
+                    .anyMatch(prefix -> !prefix.isPlainAscii()));
 
     private static final Pattern ANNOUNCED_LEVEL = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
 
@@ -66,6 +79,11 @@ public enum Feature {
     public boolean isSupportedBy(String processName) {
         Matcher announced = ANNOUNCED_LEVEL.matcher(processName);
         return announced.matches() && Integer.parseInt(announced.group(1)) >= level;
+    }
+
+    /** Returns whether the router with this name records a rehearsal, which came with {@link #FOLLOW_TAGS}. */
+    public static boolean isRehearsingRelease(String processName) {
+        return FOLLOW_TAGS.isSupportedBy(processName);
     }
 
     /** Returns the name of the field in a document, with its value if only that is new. */

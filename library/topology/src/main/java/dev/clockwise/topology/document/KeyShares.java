@@ -5,6 +5,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
@@ -67,17 +68,19 @@ public final class KeyShares {
      * unsharded keys, so that a share is never 0 while they are affected.
      */
     public static byte[] sampleKey(Placement placement, int index) {
-        String prefix = "";
+        byte[] prefix = {};
         Sharding sharding = placement.topology().sharding().orElse(null);
         if (sharding != null) {
-            List<String> prefixes =
-                    sharding.prefixes().isEmpty() ? placement.keyHash().tagPrefixes() : sharding.prefixes();
-            if (index == 0 || prefixes.isEmpty()) {
+            List<ShardPrefix> prefixes = sharding.allPrefixes();
+            List<String> tagPrefixes = placement.keyHash().tagPrefixes();
+            if (index == 0 || (prefixes.isEmpty() && tagPrefixes.isEmpty())) {
                 return Sharding.unshardedKey();
             }
-            prefix = prefixes.get(index % prefixes.size());
+            prefix = prefixes.isEmpty()
+                    ? tagPrefixes.get(index % tagPrefixes.size()).getBytes(StandardCharsets.US_ASCII)
+                    : prefixes.get(index % prefixes.size()).bytes();
         }
-        return (prefix + "key:" + index).getBytes(StandardCharsets.US_ASCII);
+        return (new String(prefix, StandardCharsets.ISO_8859_1) + "key:" + index).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Describes the keys whose preference list satisfies a condition, such as "12.5 % of the keys". */

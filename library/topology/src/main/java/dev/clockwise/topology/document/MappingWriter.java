@@ -1,5 +1,6 @@
 package dev.clockwise.topology.document;
 
+import dev.clockwise.ShardPrefix;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,11 @@ final class MappingWriter {
         return raw(name, values.stream().map(this::encode).collect(Collectors.joining(", ", "[", "]")));
     }
 
+    /** Adds a list in which each binary prefix is a mapping with the field {@code hex}. */
+    MappingWriter prefixes(String name, List<ShardPrefix> values) {
+        return raw(name, values.stream().map(this::encode).collect(Collectors.joining(", ", "[", "]")));
+    }
+
     MappingWriter mapping(String name, MappingWriter value) {
         return raw(name, value.onOneLine());
     }
@@ -71,6 +77,14 @@ final class MappingWriter {
                 && SAFE_UNQUOTED.matcher(text).matches()
                 && UnquotedText.nonStringType(text) == null;
         return canOmitQuotes ? text : quote(text);
+    }
+
+    private String encode(ShardPrefix prefix) {
+        return prefix.text()
+                .map(this::encode)
+                .orElseGet(() -> new MappingWriter(format)
+                        .quotedText(ShardingFormat.HEX, prefix.hex())
+                        .onOneLine());
     }
 
     private static String encode(BigInteger value) {

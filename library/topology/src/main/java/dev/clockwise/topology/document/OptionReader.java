@@ -33,7 +33,9 @@ final class OptionReader {
         this.options = options;
         options.allow(
                 description,
-                Stream.concat(format.options().stream(), Stream.of(ShardingFormat.PREFIXES, ShardingFormat.NODE))
+                Stream.concat(
+                                format.options().stream(),
+                                Stream.of(ShardingFormat.PREFIXES, ShardingFormat.FOLLOW_TAGS, ShardingFormat.NODE))
                         .toList());
     }
 

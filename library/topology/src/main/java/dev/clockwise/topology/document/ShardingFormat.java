@@ -1,16 +1,18 @@
 package dev.clockwise.topology.document;
 
 import dev.clockwise.Node;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.topology.document.Value.Mapping;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes {@code shardPrefixes} and {@code unshardedNode}, which every placement accepts.
+ * Reads and writes {@code shardPrefixes}, {@code followTags} and {@code unshardedNode}, which every placement accepts.
  *
  * @hidden internal
  */
@@ -19,17 +21,20 @@ public final class ShardingFormat {
 
     static final String PREFIXES = "shardPrefixes";
     static final String NODE = "unshardedNode";
+    static final String FOLLOW_TAGS = "followTags";
+    static final String HEX = "hex";
 
     private ShardingFormat() {}
 
-    /** Returns null if the placement has neither option. */
+    /** Returns null if the placement has none of the options. */
     static @Nullable Sharding read(Mapping placement) {
-        if (placement.find(PREFIXES) == null && placement.find(NODE) == null) {
+        Value follow = placement.find(FOLLOW_TAGS);
+        if (placement.find(PREFIXES) == null && placement.find(NODE) == null && follow == null) {
             return null;
         }
-        Value list = placement.require("a placement with " + NODE, PREFIXES);
-        List<String> prefixes = list.sequence(PREFIXES).items().stream()
-                .map(item -> item.text("a shard prefix"))
+        Value list = placement.require("a placement with " + (follow == null ? NODE : FOLLOW_TAGS), PREFIXES);
+        List<ShardPrefix> prefixes = list.sequence(PREFIXES).items().stream()
+                .map(ShardingFormat::readPrefix)
                 .toList();
         Value node = placement.find(NODE);
         if (node == null) {
@@ -37,22 +42,53 @@ public final class ShardingFormat {
                     .error(PREFIXES + " needs a node for all other keys: add \"" + NODE + ": ID\" to the placement");
         }
         String id = node.text(NODE);
-        return list.place().check(() -> Sharding.of(prefixes, id), "");
+        return list.place()
+                .check(() -> Sharding.of(List.of(), id).withPrefixes(prefixes), "")
+                .withFollowTags(follow != null && follow.truth(FOLLOW_TAGS));
+    }
+
+    private static ShardPrefix readPrefix(Value item) {
+        if (item instanceof Mapping binary) {
+            binary.allow("a binary shard prefix", List.of(HEX));
+            Value digits = binary.require("a binary shard prefix", HEX);
+            String hex = digits instanceof Value.Scalar scalar ? scalar.text() : digits.text(HEX); // may look numeric
+            return digits.place().check(() -> ShardPrefix.parseHex(hex), "");
+        }
+        String text = item.text("a shard prefix");
+        return item.place().check(() -> ShardPrefix.of(text), "");
     }
 
     static void write(Sharding sharding, MappingWriter placement) {
-        placement.texts(PREFIXES, sharding.prefixes()).text(NODE, sharding.unshardedNode());
+        placement.prefixes(PREFIXES, sharding.allPrefixes());
+        if (sharding.followsTags()) {
+            placement.raw(FOLLOW_TAGS, "true");
+        }
+        placement.text(NODE, sharding.unshardedNode());
+    }
+
+    /** Formats a prefix for a message: text in quotes, and a binary prefix as in a document. */
+    public static String quoted(ShardPrefix prefix) {
+        return prefix.text().map(Formatting::quoted).orElseGet(prefix::toString);
+    }
+
+    /** Returns the options of {@code clockwise move} that unshard the prefixes, quoted for a shell. */
+    public static String unshardOptions(List<ShardPrefix> prefixes) {
+        return prefixes.stream()
+                .map(prefix -> prefix.text()
+                        .map(text -> "--unshard" + (text.startsWith("-") ? "=" : " ") + Formatting.shellQuote(text))
+                        .orElseGet(() -> "--unshard-hex " + prefix.hex()))
+                .collect(Collectors.joining(" "));
     }
 
     /** Returns the note that accompanies the shares of a topology with unsharded keys. */
     public static Optional<String> note(Topology topology) {
         return topology.sharding()
                 .map(sharding -> "Shares cover only the sharded keys ("
-                        + (sharding.prefixes().isEmpty()
+                        + (sharding.allPrefixes().isEmpty()
                                 ? "no prefix"
                                 : Formatting.list(
-                                        sharding.prefixes().stream()
-                                                .map(Formatting::quoted)
+                                        sharding.allPrefixes().stream()
+                                                .map(ShardingFormat::quoted)
                                                 .toList(),
                                         5))
                         + "). All other keys are on " + Formatting.escape(sharding.unshardedNode()) + ".");

@@ -3,6 +3,7 @@ package dev.clockwise.topology.json;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.Topology;
@@ -13,6 +14,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -187,9 +189,26 @@ public final class Json implements AutoCloseable {
         topology.sharding()
                 .ifPresent(sharding -> object(
                         "sharding",
-                        () -> array("shardPrefixes", sharding.prefixes(), this::text)
+                        () -> prefixes("shardPrefixes", sharding.allPrefixes())
+                                .bool("followTags", sharding.followsTags())
                                 .text("unshardedNode", sharding.unshardedNode())));
         return this;
+    }
+
+    /** Writes the prefixes that are text as the array {@code name}, and the binary ones as {@code nameHex}. */
+    public Json prefixes(String name, Collection<ShardPrefix> prefixes) {
+        return array(
+                        name,
+                        prefixes.stream()
+                                .flatMap(prefix -> prefix.text().stream())
+                                .toList(),
+                        this::text)
+                .array(
+                        name + "Hex",
+                        prefixes.stream()
+                                .filter(prefix -> prefix.text().isEmpty())
+                                .toList(),
+                        prefix -> text(prefix.hex()));
     }
 
     /** Writes {@code placementFingerprint} and {@code documentFingerprint}. */

@@ -170,8 +170,8 @@ class DialectDocumentTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            dialect: guava, hsh: murmur3_128 | id: a | 3:30: unknown field "hsh" in a placement of dialect guava, whose fields are dialect, hash, shardPrefixes, unshardedNode: write hash
-            dialect: guava, type: ring | id: a | 3:30: unknown field "type" in a placement of dialect guava, whose fields are dialect, hash, shardPrefixes, unshardedNode: remove it
+            dialect: guava, hsh: murmur3_128 | id: a | 3:30: unknown field "hsh" in a placement of dialect guava, whose fields are dialect, hash, shardPrefixes, followTags, unshardedNode: write hash
+            dialect: guava, type: ring | id: a | 3:30: unknown field "type" in a placement of dialect guava, whose fields are dialect, hash, shardPrefixes, followTags, unshardedNode: remove it
             dialect: guava, hash: md5 | id: a | 3:36: hash must be one of murmur3_128, farmHashFingerprint64 (was md5): choose one
             dialect: hazelcast, partitions: 0 | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was 0): choose one in that range
             dialect: hazelcast, partitions: many | id: a | 3:46: partitions must be an integer from 1 to 999999999 (was many): write it in digits, without quotes

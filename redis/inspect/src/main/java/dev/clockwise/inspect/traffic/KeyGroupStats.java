@@ -1,5 +1,8 @@
 package dev.clockwise.inspect.traffic;
 
+import dev.clockwise.Placement;
+import dev.clockwise.Topology;
+import dev.clockwise.wire.command.DataType;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,6 +21,7 @@ final class KeyGroupStats {
     boolean hasCollections;
     boolean hasCollectionCommands;
     boolean hasBatches;
+    boolean hasSplitWrites;
     String example = "";
 
     /** An example of a batch that expires or deletes keys, which is plain only if they are strings. */
@@ -30,6 +34,19 @@ final class KeyGroupStats {
     /** Why keys must stay together. */
     record Obstacle(String reason, String example) {}
 
+    void addDatabase(int database) {
+        databases.set(Math.min(database, Topology.MAX_DATABASES));
+    }
+
+    /** Counts a command for one of its keys. */
+    void addCommand(Operation operation, String key, Placement placement) {
+        databasesWithCommands.set(Math.min(operation.database(), Topology.MAX_DATABASES));
+        hasCollectionCommands |= operation.type() != DataType.PLAIN;
+        hasSplitWrites = hasSplitWrites || operation.isSplitWrite(placement);
+        commands += 1.0 / operation.keys().size();
+        example = example.isEmpty() ? operation.example(key) : example;
+    }
+
     void add(KeyGroupStats other) {
         databases.or(other.databases);
         databasesWithCommands.or(other.databasesWithCommands);
@@ -38,6 +55,7 @@ final class KeyGroupStats {
         commands += other.commands;
         hasCollections |= other.hasCollections;
         hasBatches |= other.hasBatches;
+        hasSplitWrites |= other.hasSplitWrites;
         example = example.isEmpty() ? other.example : example;
         untypedBatch = untypedBatch == null ? other.untypedBatch : untypedBatch;
         obstacle = obstacle == null ? other.obstacle : obstacle;

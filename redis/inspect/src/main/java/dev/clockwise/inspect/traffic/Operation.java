@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.clockwise.Placement;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.command.DataType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,10 +17,13 @@ import java.util.stream.Stream;
  * operation of its own.
  *
  * @param command the lowercase name of the command
+ * @param type the type of the keys, if the operation is a single command
  * @param client the address of the client
  * @param keys the keys and channels, with one character per byte; never empty
  */
-public record Operation(Kind kind, String command, String client, int database, List<String> keys) {
+public record Operation(Kind kind, String command, DataType type, String client, int database, List<String> keys) {
+    /** Tools send these for every key, so they say nothing about the application. */
+    private static final Set<String> INSPECTION_COMMANDS = Set.of("type", "ttl", "pttl", "dump", "memory|usage");
 
     /** What an operation requires of the placement. */
     public enum Kind {
@@ -46,6 +51,18 @@ public record Operation(Kind kind, String command, String client, int database, 
         public boolean isBatch() {
             return this == SET_BATCH || this == BATCH;
         }
+
+        /** Returns the reason for which the keys of such an operation must stay together. */
+        String obstacle() {
+            return switch (this) {
+                case BLOCKING -> "blocking command";
+                case PATTERN -> "searched on one node";
+                case PARTIAL -> "not fully analyzed";
+                case SCRIPT -> "script";
+                case SET_BATCH, BATCH, TRANSACTION, WATCHED -> "transaction";
+                case SPLIT, COMMAND -> "multi-key command";
+            };
+        }
     }
 
     /**
@@ -57,7 +74,8 @@ public record Operation(Kind kind, String command, String client, int database, 
             String start = patternStart();
 
             boolean pinned = affinity(placement, start + "a").equals(affinity(placement, start + "b"));
-            boolean coversShardedKeys = affinity(placement, start).isEmpty() && placement.mayShard(start);
+            boolean coversShardedKeys =
+                    affinity(placement, start).isEmpty() && placement.mayShard(start.getBytes(ISO_8859_1));
             if (!pinned || coversShardedKeys) {
                 return false;
             }
@@ -65,6 +83,18 @@ public record Operation(Kind kind, String command, String client, int database, 
         return kind == Kind.SPLIT
                 || keys.size() == 1
                 || firstSeparateKey(placement).isEmpty();
+    }
+
+    /** Returns whether this is a single command that shows how an application uses its keys. */
+    boolean showsUse() {
+        return (kind == Kind.SPLIT || kind == Kind.COMMAND || kind == Kind.BLOCKING)
+                && !INSPECTION_COMMANDS.contains(command)
+                && !command.startsWith("object|");
+    }
+
+    /** Returns whether the router would split this write, which is atomic on one node. */
+    boolean isSplitWrite(Placement placement) {
+        return command.equals("mset") && firstSeparateKey(placement).isPresent();
     }
 
     String patternStart() {

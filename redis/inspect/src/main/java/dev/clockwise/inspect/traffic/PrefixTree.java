@@ -1,12 +1,12 @@
 package dev.clockwise.inspect.traffic;
 
-import dev.clockwise.Topology;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class PrefixTree {
     /** The number of distinct alphabetic segments from which they are treated as ids. */
     private static final int HIGH_CARDINALITY = 32;
 
-    /** The most sibling segments, such as {@code v1:} and {@code v2:}, that look like ids but can name groups. */
+    /** The most sibling segments, such as {@code prod1:} and {@code prod2:}, that look like ids but can name groups. */
     private static final int MAX_ID_GROUPS = 3;
 
     private static final int MAX_SHORT_SEGMENT_LENGTH = 3;
@@ -62,12 +62,36 @@ final class PrefixTree {
 
     /** Adds a key to the root, and returns the node to which it belongs. */
     PrefixTree add(String key, int database) {
+        PrefixTree node = locate(key);
+        node.own.addDatabase(database);
+        node.count(key);
+        return node;
+    }
+
+    /** Like {@link #add}, but does not count the key. */
+    PrefixTree locate(String key) {
+        return descend(key, Integer.MAX_VALUE, true);
+    }
+
+    /** Like {@link #locate}, but adds no nodes. */
+    PrefixTree find(String key) {
+        return descend(key, Integer.MAX_VALUE, false);
+    }
+
+    /** Like {@link #find}, for the key's first segment. */
+    PrefixTree findTopLevel(String key) {
+        return descend(key, 1, false);
+    }
+
+    private PrefixTree descend(String key, int maxDepth, boolean grow) {
         PrefixTree node = this;
-        for (int depth = 1, end = KeyNames.segmentEnd(key, 0); end > 0; depth++, end = KeyNames.segmentEnd(key, end)) {
+        for (int depth = 1, end = KeyNames.segmentEnd(key, 0);
+                end > 0 && depth <= maxDepth;
+                depth++, end = KeyNames.segmentEnd(key, end)) {
             String segment = key.substring(node.prefix.length(), end);
             PrefixTree child = node.children.get(segment);
             // Deep levels fill up first, which leaves room for applications that appear later.
-            if (child == null && size < MAX_NODES / Math.min(depth, 4)) {
+            if (child == null && grow && size < MAX_NODES / Math.min(depth, 4)) {
                 child = node.addChild(segment);
                 size += child == null ? 0 : 1;
             }
@@ -76,13 +100,32 @@ final class PrefixTree {
             }
             node = child;
         }
-        node.own.databases.set(Math.min(database, Topology.MAX_DATABASES));
-        node.count(key);
         return node;
     }
 
+    /** Returns the nodes of this subtree whose prefixes are a proper start of the given one. */
+    List<PrefixTree> ancestorsOf(String longer) {
+        if (!longer.startsWith(prefix) || longer.equals(prefix)) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Stream.of(this),
+                        children.values().stream().flatMap(child -> child.ancestorsOf(longer).stream()))
+                .toList();
+    }
+
+    /** Adds an obstacle to the nodes of this subtree whose prefixes have the given start. */
+    void keepAllTogether(String start, String reason, String example) {
+        if (prefix.startsWith(start)) {
+            own.keepTogether(reason, () -> example);
+        } else if (!start.startsWith(prefix)) {
+            return;
+        }
+        children.values().forEach(child -> child.keepAllTogether(start, reason, example));
+    }
+
     private @Nullable PrefixTree addChild(String segment) {
-        boolean word = KeyNames.isWord(segment);
+        boolean word = KeyNames.isName(prefix, segment);
         int childShape =
                 word ? WORD_SHAPE : Character.getType(segment.charAt(0)) << 8 | segment.charAt(segment.length() - 1);
         int limit = !word ? MAX_ID_GROUPS + 1 : prefix.isEmpty() ? MAX_ROOT_WORDS : 2 * HIGH_CARDINALITY;
@@ -123,6 +166,11 @@ final class PrefixTree {
                 + children.values().stream().mapToInt(PrefixTree::keyCount).sum();
     }
 
+    /** Returns the prefix, without any segment that so few keys have that it may be a secret. */
+    String shownPrefix() {
+        return keyCount() < MIN_GROUP_KEYS ? KeyNames.withoutIds(prefix) : prefix;
+    }
+
     /** Returns the evidence of the subtree. */
     KeyGroupStats total() {
         KeyGroupStats total = new KeyGroupStats();
@@ -141,18 +189,15 @@ final class PrefixTree {
     }
 
     boolean hasName() {
-        return prefix.chars().anyMatch(Character::isLetterOrDigit);
+        return prefix.chars().anyMatch(c -> c >= 0x80 || Character.isLetterOrDigit(c));
     }
 
-    /** Returns whether a child names a group of keys, as {@code cache:} or {@code v2:} does, rather than one id. */
+    /** Returns whether a child names a group of keys, as {@code cache:} or {@code prod1:} does, rather than one id. */
     boolean isGroup(PrefixTree child) {
         if (child.shape != WORD_SHAPE) {
-            // A date or a hash would soon stop matching, so it is part of a prefix only if a shorter one is unsafe.
-            boolean mayBeInPrefix =
-                    KeyNames.isVersion(child.prefix.substring(prefix.length())) || child.total().obstacle != null;
             return childCount(child.shape) <= MAX_ID_GROUPS
                     && child.keyCount() >= (hasName() ? MIN_AMBIGUOUS_KEYS : MIN_GROUP_KEYS)
-                    && (!hasName() || (idKeys < MIN_AMBIGUOUS_KEYS && mayBeInPrefix));
+                    && (!hasName() || (idKeys < MIN_AMBIGUOUS_KEYS && mayBeInPrefix(child)));
         }
         // A random id can start like a word, but several ids share only a very short one.
         boolean isShort = child.prefix.length() - prefix.length() <= MAX_SHORT_SEGMENT_LENGTH;
@@ -163,6 +208,11 @@ final class PrefixTree {
                 || (!isShort
                         && (keyHashes.length < MIN_GROUP_KEYS
                                 || (child.total().hasCollections && !own.hasCollections)));
+    }
+
+    /** A version, date or hash would soon stop matching, so it is part of a prefix only if a shorter one is unsafe. */
+    private boolean mayBeInPrefix(PrefixTree child) {
+        return KeyNames.isNumberedName(child.prefix.substring(prefix.length())) || total().obstacle != null;
     }
 
     /** Returns whether the keys vary directly after the prefix, so that no longer prefix describes them. */

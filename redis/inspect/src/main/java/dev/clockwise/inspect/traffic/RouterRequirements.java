@@ -8,7 +8,7 @@ import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.command.Refusal;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.ClientEntry;
-import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.resp.Request;
 import java.util.ArrayList;
@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -77,6 +78,8 @@ public final class RouterRequirements {
         largestValue = Math.max(largestValue, line.longestWord());
         if (refusal != null && !ClientProbes.contains(spec.name())) {
             reject(Operation.displayName(spec.name()), refusal.reasonAndRemedy());
+        } else if (spec.isSingleNodeOnly()) {
+            reject(Operation.displayName(spec.name()), spec.singleNodeRefusal().reasonAndRemedy());
         }
         if (!client.equals(line.client()) || spec.name().equals("multi")) {
             notTransactional = null;
@@ -109,6 +112,13 @@ public final class RouterRequirements {
                 .filter(ClientEntry::isWaitingForKeys)
                 .map(ClientEntry::address)
                 .forEach(blockedClients::add);
+        // A client enables tracking when it connects, so MONITOR seldom shows that.
+        if (clients.stream()
+                .anyMatch(client -> client.hasFlag('t')
+                        && !ClientName.isClockwise(client.name().toString()))) {
+            CommandSpec tracking = Objects.requireNonNull(CommandTable.redis7().find("client|tracking"));
+            reject(Operation.displayName(tracking.name()), tracking.refusal().reasonAndRemedy());
+        }
     }
 
     /** Records that a database is in use. */
@@ -120,17 +130,16 @@ public final class RouterRequirements {
         }
     }
 
-    /** Adds {@code INFO commandstats}, which includes rare commands and those that MONITOR hides. */
-    public void addStatistics(InfoReply statistics) {
-        for (CommandSpec spec : CommandTable.redis7().specs()) {
-            if (statistics.has("cmdstat_" + spec.name())
-                    && !SERVER_COMMANDS.contains(spec.name())
-                    && !ClientProbes.contains(spec.name())) {
-                exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
-                if (spec.routingMode() == RoutingMode.REFUSED || spec.name().equals("config|set")) {
-                    calledEarlier.add(Operation.displayName(spec.name()));
-                }
-            }
+    /** Adds a command that the server's statistics have counted. */
+    void addCounted(CommandSpec spec) {
+        if (SERVER_COMMANDS.contains(spec.name()) || ClientProbes.contains(spec.name())) {
+            return;
+        }
+        exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
+        if (spec.routingMode() == RoutingMode.REFUSED
+                || spec.isSingleNodeOnly()
+                || spec.name().equals("config|set")) {
+            calledEarlier.add(Operation.displayName(spec.name()));
         }
     }
 
@@ -160,8 +169,9 @@ public final class RouterRequirements {
                 .filter(name -> !unsupported.containsKey(name))
                 .toList();
         if (!earlier.isEmpty()) {
-            notes.add("The server's statistics also count " + Formatting.list(earlier, MAX_ENTRIES)
-                    + ", which routers reject: check that they came from tools, not from applications.");
+            notes.add(
+                    "The server's statistics also count " + Formatting.list(earlier, MAX_ENTRIES)
+                            + ", which routers reject or limit to one node: check that they came from tools, not from applications.");
         }
         if (!unknown.isEmpty()) {
             notes.add("The keys of " + Formatting.list(List.copyOf(unknown), 5)
@@ -174,7 +184,7 @@ public final class RouterRequirements {
         }
         shardPrefixes.stream()
                 .filter(prefix -> indexedKeys.values().stream().anyMatch(key -> key.startsWith(prefix)))
-                .forEach(prefix -> notes.add("A set lists the names of other keys under " + prefix
+                .forEach(prefix -> notes.add("A set lists the names of other keys under " + KeyNames.display(prefix)
                         + ", as cache tags do. A script that follows such names"
                         + " silently misses sharded keys: assess again if the sample had no tag invalidation."));
         if (unixSocket) {

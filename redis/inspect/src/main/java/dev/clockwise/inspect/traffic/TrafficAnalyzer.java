@@ -6,21 +6,26 @@ import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.CommandTable;
+import dev.clockwise.wire.command.DataType;
 import dev.clockwise.wire.command.KeyPositions;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.reply.MonitorParser;
 import dev.clockwise.wire.resp.Request;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +36,8 @@ public final class TrafficAnalyzer {
     /** The start of the keys and channels that routers and movers use for themselves. */
     private static final String INTERNAL_PREFIX = "clockwise:";
 
-    private static final Set<String> EXPIRY_COMMANDS = Set.of("expire", "pexpire", "expireat", "pexpireat", "persist");
+    private static final String UNKNOWN_COMMAND = "a command is unknown or has over 100,000 arguments";
+    private static final String TRUNCATED_COMMAND = "a line was cut off, and may lack keys";
 
     private final CommandTable table;
     private final Consumer<Operation> sink;
@@ -47,9 +53,11 @@ public final class TrafficAnalyzer {
     private int database;
     private long commands;
     private long invalidLines;
-    private boolean missedKeys;
+    private @Nullable String missedKeysReason;
+    private boolean endsAbruptly;
     private final Set<String> seenCommands = new HashSet<>();
     private List<String> unseenCommands = List.of();
+    private InfoReply lifetimeCalls = new InfoReply(Map.of());
     private InfoReply initialCalls = new InfoReply(Map.of());
 
     TrafficAnalyzer(CommandTable table, Consumer<Operation> sink) {
@@ -72,32 +80,70 @@ public final class TrafficAnalyzer {
         return new MonitorParser(256, 100_000);
     }
 
-    /** Analyzes the lines of a log. */
+    /** Analyzes the lines of a log. It may end anywhere, even within its compressed data, because Ctrl-C ends MONITOR. */
     public void read(InputStream log) throws IOException {
         MonitorParser parser = newParser();
         byte[] block = new byte[1 << 16];
-        for (int length = log.read(block); length >= 0; length = log.read(block)) {
+        for (int length = readBlock(log, block); length >= 0; length = readBlock(log, block)) {
             int from = 0;
             for (int i = 0; i < length; i++) {
                 if (block[i] == '\n') {
                     parser.append(block, from, i);
-                    endLine(parser);
+                    endLine(parser, false);
                     from = i + 1;
                 }
             }
             parser.append(block, from, length);
         }
-        endLine(parser);
+        endLine(parser, true);
     }
 
-    private void endLine(MonitorParser parser) {
+    private int readBlock(InputStream log, byte[] block) throws IOException {
+        try {
+            return log.read(block);
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof EOFException) || commands == 0) {
+                throw e;
+            }
+            endsAbruptly = true;
+            return -1;
+        }
+    }
+
+    private void endLine(MonitorParser parser, boolean isLast) {
         boolean blank = parser.isBlank();
+        MonitorLine truncated = parser.truncatedLine();
         MonitorLine line = parser.endLine();
-        if (line != null) {
+        if (line != null && !(isLast && endsAbruptly)) {
             accept(line);
         } else if (!blank) {
             invalidLines++;
+            if (truncated != null && !isLast) {
+                acceptTruncated(truncated);
+            }
         }
+        if (isLast && (endsAbruptly || (line == null && !blank))) {
+            scriptKind = Kind.PARTIAL;
+            emitScript();
+        }
+    }
+
+    /** Analyzes a line that was cut off, if its keys precede the cut. */
+    private void acceptTruncated(MonitorLine line) {
+        CommandSpec spec = table.find(line.command() + "|" + line.word(1));
+        spec = spec == null ? table.find(line.command()) : spec;
+        int lastKey = spec == null ? 0 : spec.routingMode() == RoutingMode.CHANNEL ? 1 : spec.singleKeyIndex();
+        if (spec == null
+                || (lastKey == 0 && spec.kind() != CommandKind.KEYLESS)
+                || line.words().size() <= lastKey) {
+            missedKeysReason = TRUNCATED_COMMAND;
+            return;
+        }
+        List<byte[]> words = new ArrayList<>(line.words());
+        while (words.size() < Math.abs(spec.arity())) {
+            words.add(new byte[0]);
+        }
+        accept(new MonitorLine(line.database(), line.client(), words, false, line.longestWord()));
     }
 
     /** Analyzes the next line. */
@@ -115,9 +161,13 @@ public final class TrafficAnalyzer {
             CommandSpec spec = table.find(request);
             if (spec == null) {
                 requirements.addUnknown(line);
-                missedKeys |= table.find(line.command()) == null; // unknown subcommands, as of CLIENT, have no keys
-            } else if (line.words().size() < Math.abs(spec.arity())) {
+                if (table.find(line.command()) == null) { // unknown subcommands, as of CLIENT, have no keys
+                    missedKeysReason = UNKNOWN_COMMAND;
+                }
+            } else if (line.words().size() < Math.abs(spec.arity())) { // cut off between two words
                 invalidLines++;
+                commands--;
+                acceptTruncated(line);
             } else {
                 seenCommands.add(spec.name());
                 List<String> keys = findKeys(spec, request, line);
@@ -133,7 +183,11 @@ public final class TrafficAnalyzer {
         int count = spec.routingMode() == RoutingMode.CHANNEL
                 ? spec.findChannels(request, positions)
                 : spec.findKeys(request, positions);
-        missedKeys |= !line.complete() && spec.singleKeyIndex() == 0;
+        if (!line.complete() && spec.singleKeyIndex() == 0 && spec.kind() != CommandKind.KEYLESS) {
+            missedKeysReason = UNKNOWN_COMMAND;
+        } else if (count == CommandSpec.REFUSED && positions.refusal() == null) {
+            missedKeysReason = TRUNCATED_COMMAND;
+        }
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             keys.add(line.word(positions.argumentIndex(i)));
@@ -146,9 +200,9 @@ public final class TrafficAnalyzer {
         String name = spec.name();
         switch (spec.routingMode(request)) {
             case CHANNEL -> {} // a channel matters only in a script or transaction
-            case SPLIT -> emit(Kind.SPLIT, name, keys);
-            case BLOCKING -> emit(Kind.BLOCKING, name, keys);
-            default -> emit(spec.isScript() ? Kind.SCRIPT : Kind.COMMAND, name, keys);
+            case SPLIT -> emit(Kind.SPLIT, name, spec.dataType(), keys);
+            case BLOCKING -> emit(Kind.BLOCKING, name, spec.dataType(), keys);
+            default -> emit(spec.isScript() ? Kind.SCRIPT : Kind.COMMAND, name, spec.dataType(), keys);
         }
         switch (name) {
             case "multi" -> transactions.begin();
@@ -156,10 +210,8 @@ public final class TrafficAnalyzer {
             case "unwatch" -> transactions.unwatch();
             case "exec", "discard", "reset" -> transactions.end(name.equals("exec"));
             default -> {
-                CommandKind effect = spec.kind(request);
-                boolean untyped = effect == CommandKind.DELETE || EXPIRY_COMMANDS.contains(name);
-                Kind simplest =
-                        effect == CommandKind.OVERWRITE ? Kind.SET_BATCH : untyped ? Kind.BATCH : Kind.TRANSACTION;
+                Kind batch = spec.kind() == CommandKind.OVERWRITE ? Kind.SET_BATCH : Kind.BATCH;
+                Kind simplest = line.complete() && spec.isPlainWrite(request) ? batch : Kind.TRANSACTION;
                 addToCaller(
                         simplest, spec.isScript() && keys.isEmpty() ? List.of("") : keys, inScript || spec.isScript());
             }
@@ -169,7 +221,7 @@ public final class TrafficAnalyzer {
                 List<String> related = new ArrayList<>(keys);
                 related.add(scriptKeys.isEmpty() ? "" : scriptKeys.get(0));
                 related.add(pattern.split("[*?\\[\\\\]", 2)[0]);
-                emit(Kind.PATTERN, name, related);
+                emit(Kind.PATTERN, name, DataType.PLAIN, related);
             }
         }
     }
@@ -207,7 +259,7 @@ public final class TrafficAnalyzer {
     }
 
     private void emitScript() {
-        emit(scriptKind, caller == null ? "eval" : caller.command(), List.copyOf(scriptKeys));
+        emit(scriptKind, caller == null ? "eval" : caller.command(), DataType.PLAIN, List.copyOf(scriptKeys));
     }
 
     private void endScript() {
@@ -218,9 +270,9 @@ public final class TrafficAnalyzer {
         scriptKind = Kind.SCRIPT;
     }
 
-    private void emit(Kind kind, String command, List<String> keys) {
+    private void emit(Kind kind, String command, DataType type, List<String> keys) {
         if (!keys.isEmpty()) {
-            sink.accept(new Operation(kind, command, caller == null ? "" : caller.client(), database, keys));
+            sink.accept(new Operation(kind, command, type, caller == null ? "" : caller.client(), database, keys));
         }
     }
 
@@ -251,12 +303,37 @@ public final class TrafficAnalyzer {
 
     /** Finds the commands that can combine keys and ran only in the gaps, from the final INFO commandstats. */
     void findUnseenCommands(InfoReply calls) {
-        unseenCommands = calls.fields().keySet().stream()
-                .map(field -> field.replaceFirst("^cmdstat_", ""))
-                .filter(name -> ranDuringSample(name, calls) && !seenCommands.contains(name) && canCombineKeys(name))
+        unseenCommands = findUnseen(calls, name -> ranDuringSample(name, calls));
+    }
+
+    /** Adds the server's {@code INFO commandstats}, which includes rare commands and those that MONITOR hides. */
+    public void addStatistics(InfoReply calls) {
+        lifetimeCalls = calls;
+        countedCommands(calls)
+                .map(table::find)
+                .filter(Objects::nonNull)
+                .filter(spec -> !table.isContainer(spec)) // Redis 6.2 does not count subcommands separately
+                .forEach(requirements::addCounted);
+    }
+
+    /** Returns the commands that can combine keys, and that the server has counted since its start but the sample lacks. */
+    public List<String> missedCommands() {
+        return findUnseen(lifetimeCalls, name -> true);
+    }
+
+    private List<String> findUnseen(InfoReply calls, Predicate<String> ran) {
+        return countedCommands(calls)
+                .filter(name ->
+                        ran.test(name) && !seenCommands.contains(name.toLowerCase(Locale.ROOT)) && canCombineKeys(name))
                 .map(Operation::displayName)
                 .sorted()
                 .toList();
+    }
+
+    private static Stream<String> countedCommands(InfoReply calls) {
+        return calls.fields().keySet().stream()
+                .filter(field -> field.startsWith("cmdstat_") && calls.number(field) > 0)
+                .map(field -> field.substring("cmdstat_".length()));
     }
 
     private boolean canCombineKeys(String command) {
@@ -282,6 +359,11 @@ public final class TrafficAnalyzer {
         return commands;
     }
 
+    /** Returns whether a compressed log lacks its end. */
+    public boolean endsAbruptly() {
+        return endsAbruptly;
+    }
+
     public long invalidLines() {
         return invalidLines;
     }
@@ -293,8 +375,8 @@ public final class TrafficAnalyzer {
 
     /** Returns why keys that belong together may not have been reported, if there is a known reason. */
     public Optional<String> missedKeysReason() {
-        if (missedKeys) {
-            return Optional.of("a command is unknown or has over 100,000 arguments");
+        if (missedKeysReason != null) {
+            return Optional.of(missedKeysReason);
         }
         return unseenCommands.isEmpty()
                 ? Optional.empty()

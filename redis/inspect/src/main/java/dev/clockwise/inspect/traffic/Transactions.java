@@ -1,6 +1,7 @@
 package dev.clockwise.inspect.traffic;
 
 import dev.clockwise.inspect.traffic.Operation.Kind;
+import dev.clockwise.wire.command.DataType;
 import dev.clockwise.wire.reply.MonitorLine;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -135,7 +136,8 @@ final class Transactions {
             knownClients.add(client);
         }
         if (firstTransactionKeys < MAX_KEYS && !body.isEmpty()) {
-            firstTransactions.add(new Operation(Kind.PARTIAL, "multi", client, database, List.copyOf(body)));
+            firstTransactions.add(
+                    new Operation(Kind.PARTIAL, "multi", DataType.PLAIN, client, database, List.copyOf(body)));
             firstTransactionKeys += body.size();
         } else if (afterGap) {
             emit(Kind.PARTIAL, "multi", body);
@@ -171,7 +173,7 @@ final class Transactions {
 
     private void emit(Kind emitted, String command, List<String> keys) {
         if (!keys.isEmpty()) {
-            sink.accept(new Operation(emitted, command, client, database, List.copyOf(keys)));
+            sink.accept(new Operation(emitted, command, DataType.PLAIN, client, database, List.copyOf(keys)));
         }
     }
 }

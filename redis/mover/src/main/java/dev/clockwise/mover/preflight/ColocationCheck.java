@@ -2,7 +2,6 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
-import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
@@ -55,11 +54,12 @@ public final class ColocationCheck {
                             + " may no longer be on the same node: keep these prefixes in tagPrefixes"));
         }
         if (activeNodes(before) == 1 && activeNodes(after) > 1) {
-            findings.add(new PreflightFinding(
-                    PreflightFinding.Level.WARNING,
-                    "one-node",
-                    "with more than one node, commands that combine sharded keys may fail with CROSSNODE, and a short"
-                            + " sample can miss them: see docs/reference/assess.md"));
+            findings.add(
+                    new PreflightFinding(
+                            PreflightFinding.Level.WARNING,
+                            "one-node",
+                            "with more than one node, commands that combine sharded keys fail with CROSSNODE, and scripts"
+                                    + " can miss undeclared keys: see docs/reference/rehearsal.md#what-a-rehearsal-cannot-see"));
         }
         return findings;
     }
@@ -74,8 +74,8 @@ public final class ColocationCheck {
         // Unsharding a prefix can also separate keys: those that share a hash tag with the keys of another prefix.
         return activeNodes(before) == 1
                 || !before.sharding()
-                        .map(Sharding::prefixes)
-                        .equals(after.sharding().map(Sharding::prefixes))
+                        .map(sharding -> sharding.withUnshardedNode(""))
+                        .equals(after.sharding().map(sharding -> sharding.withUnshardedNode("")))
                 || !oldHash.tagPrefixes().equals(newHash.tagPrefixes())
                 || (oldHash.tag() != null && !oldHash.tag().equals(newHash.tag()));
     }

@@ -3,6 +3,7 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.inspect.PresenceAnnouncer;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -27,7 +28,7 @@ final class DatabaseClients {
         String name = client.name().toString();
         long database = client.number("db");
         String user = "the direct client " + client.address();
-        if (ServerFacts.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
+        if (ClientName.isClockwise(name)) {
             user = "a client of router " + Formatting.escape(name.split(",", 2)[0]);
             Matcher announcement = ANNOUNCEMENT.matcher(name);
             if (announcement.matches()) {

@@ -11,6 +11,7 @@ import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.ClientEntry;
+import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -46,8 +47,6 @@ record ServerFacts(
         KeySample keys,
         List<PreflightFinding> moduleFindings,
         Optional<PreflightFinding> aofReplay) {
-
-    static final Pattern CLOCKWISE_CLIENT_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
 
     /** The commands that {@code CLIENT LIST} shows for monitoring tools, Sentinels and subscribers. */
     private static final Pattern KEYLESS_COMMANDS =
@@ -147,8 +146,7 @@ record ServerFacts(
     private static List<String> directClients(List<ClientEntry> clients) {
         return clients.stream()
                 .filter(client -> !client.command().isEmpty())
-                .filter(client ->
-                        !CLOCKWISE_CLIENT_NAME.matcher(client.name().toString()).matches())
+                .filter(client -> !ClientName.isClockwise(client.name().toString()))
                 .filter(client -> !client.hasFlag('S') && !client.hasFlag('M')) // excludes replication links
                 .filter(client -> !KEYLESS_COMMANDS.matcher(client.command()).matches())
                 .map(client -> client.address() + " (" + client.command() + ")")

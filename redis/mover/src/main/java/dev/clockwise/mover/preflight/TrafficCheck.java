@@ -23,6 +23,7 @@ import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.reply.MonitorLine;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -167,7 +168,7 @@ public final class TrafficCheck {
     }
 
     private void identify(String address, String name) {
-        if (ServerFacts.CLOCKWISE_CLIENT_NAME.matcher(name).matches()) {
+        if (ClientName.isClockwise(name)) {
             String process = name.split(",", 2)[0];
             processes.put(address, process);
             if (name.endsWith(PresenceAnnouncer.SPLITS_TRANSACTIONS)) {
@@ -198,10 +199,9 @@ public final class TrafficCheck {
 
     /** Names the shard prefix if the example, which omits ids, does not show it. */
     private String describePrefix(Operation operation) {
-        return after.topology().sharding().stream()
-                .flatMap(sharding -> sharding.prefixes().stream())
-                .filter(prefix -> operation.keys().stream().anyMatch(key -> key.startsWith(prefix))
-                        && !operation.example(after).contains(prefix))
+        return operation.keys().stream()
+                .flatMap(key -> after.shardPrefixesOf(key.getBytes(StandardCharsets.ISO_8859_1)).stream())
+                .filter(prefix -> !operation.example(after).contains(prefix.toString()))
                 .findFirst()
                 .map(prefix -> " (prefix " + prefix + ")")
                 .orElse("");

@@ -201,12 +201,11 @@ public final class RedisCommands {
         if (client.selection().isUnsafeFlush(spec)) {
             return client.selection().unsafeFlushError();
         }
-        // RediSearch declares an index name as a key. Only its suggestion dictionaries are ordinary keys.
-        if (spec.name().startsWith("ft.")
-                && !spec.name().startsWith("ft.sug")
-                && loop.table().active().size() > 1) {
-            return RouterError.of(
-                    Refusal.of(spec, "a search index covers only one node's keys", "use a topology with one node"));
+        if (spec.isSingleNodeOnly()) {
+            if (loop.table().active().size() > 1) {
+                return RouterError.of(spec.singleNodeRefusal());
+            }
+            backend.planner().onSingleNodeCommand(spec);
         }
         if (spec.routingMode() == RoutingMode.EVERY
                 && spec.name().startsWith("slowlog|")

@@ -1,8 +1,8 @@
 package dev.clockwise.router.error;
 
-import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.ShardPrefix;
+import dev.clockwise.topology.document.ShardingFormat;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * What to do about an error.
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * @param prefixesToUnshard the shard prefixes that separate the command's keys
  * @param advice the whole remedy, or the rest of its sentence if there are prefixes
  */
-public record Remedy(String separator, List<String> prefixesToUnshard, String advice) {
+public record Remedy(String separator, List<ShardPrefix> prefixesToUnshard, String advice) {
     static final Remedy NONE = new Remedy("", List.of(), "");
 
     /** Returns a remedy that follows a colon, for a problem that has no colon of its own. */
@@ -19,20 +19,13 @@ public record Remedy(String separator, List<String> prefixesToUnshard, String ad
         return new Remedy(": ", List.of(), advice);
     }
 
-    public Remedy withPrefixesToUnshard(List<String> prefixes) {
+    public Remedy withPrefixesToUnshard(List<ShardPrefix> prefixes) {
         return new Remedy(separator, prefixes, advice);
-    }
-
-    /** Returns the options of {@code clockwise move} that unshard the prefixes, quoted for a shell. */
-    public static String unshardOptions(List<String> prefixes) {
-        return prefixes.stream()
-                .map(prefix -> "--unshard " + Formatting.shellQuote(prefix))
-                .collect(Collectors.joining(" "));
     }
 
     public String text() {
         return prefixesToUnshard.isEmpty()
                 ? advice
-                : "keep them together with clockwise move " + unshardOptions(prefixesToUnshard) + advice;
+                : "keep them together with clockwise move " + ShardingFormat.unshardOptions(prefixesToUnshard) + advice;
     }
 }

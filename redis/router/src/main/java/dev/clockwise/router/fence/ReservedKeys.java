@@ -11,8 +11,12 @@ public final class ReservedKeys {
     /** The key of the replication state, and the prefix of the other replication keys. */
     public static final String REPLICATION = "clockwise:replication";
 
+    /** The hash with the records of a rehearsal. */
+    public static final String REHEARSAL = "clockwise:rehearsal";
+
     public static final List<String> ALL = List.of(
             Fence.KEY,
+            REHEARSAL,
             REPLICATION,
             REPLICATION + ":hints",
             REPLICATION + ":guards",
@@ -23,6 +27,15 @@ public final class ReservedKeys {
             ALL.stream().map(RespConversions::toArgument).toArray(byte[][]::new);
 
     private ReservedKeys() {}
+
+    /** Returns what a reserved key is used for, as the end of a sentence. */
+    public static String purposeOf(String key) {
+        return switch (key) {
+            case Fence.KEY -> "fencing outdated routers";
+            case REHEARSAL -> "the records of a rehearsal";
+            default -> "the replication state";
+        };
+    }
 
     /** Returns whether a key is reserved. */
     public static boolean contains(byte[] key) {

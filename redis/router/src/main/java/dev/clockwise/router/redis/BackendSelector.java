@@ -12,6 +12,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.hot.NearCache;
 import dev.clockwise.router.hot.NearCacheReader;
+import dev.clockwise.router.rehearsal.RehearsalRecorder;
 import dev.clockwise.router.replication.Replicator;
 import dev.clockwise.router.replication.ScriptCatalog;
 import dev.clockwise.router.replication.routing.ReplicaPlanner;
@@ -20,6 +21,7 @@ import dev.clockwise.router.replication.routing.ReplicatedScriptPolicy;
 import dev.clockwise.router.replication.routing.ReplicatedScripts;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.standalone.RehearsingPlanner;
 import dev.clockwise.router.standalone.StandaloneBackend;
 import dev.clockwise.router.standalone.StandalonePlanner;
 import java.util.function.Function;
@@ -30,8 +32,10 @@ final class BackendSelector {
     private final KeyPolicy policy;
     private final ScriptCatalog wrappedScripts = new ScriptCatalog();
     private final ScriptRegistry scripts;
+    private final RehearsalRecorder recorder;
 
-    BackendSelector(Fleet fleet, KeyPolicy policy) {
+    BackendSelector(Fleet fleet, KeyPolicy policy, RehearsalRecorder recorder) {
+        this.recorder = recorder;
         this.policy = policy;
         FleetLoop control = fleet.controlLoop();
         this.scripts = new ScriptRegistry(control, fleet.table(), this::scriptPolicy);
@@ -77,7 +81,13 @@ final class BackendSelector {
         ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
         Function<RoutingTable, Backend> factory = table -> switch (Mode.of(table)) {
             case STANDALONE ->
-                new StandaloneBackend(loop, new StandalonePlanner(loop, table, policy, rule), scripts, replicaReader);
+                new StandaloneBackend(
+                        loop,
+                        RehearsalRecorder.isRehearsing(table)
+                                ? new RehearsingPlanner(loop, table, policy, rule, recorder)
+                                : new StandalonePlanner(loop, table, policy, rule),
+                        scripts,
+                        replicaReader);
             case REPLICATED ->
                 new ReplicatedBackend(
                         loop,

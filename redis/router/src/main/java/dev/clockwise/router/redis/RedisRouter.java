@@ -21,6 +21,8 @@ import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.node.Environment;
 import dev.clockwise.router.reads.ReadMeter;
 import dev.clockwise.router.reads.ReplicaMonitor;
+import dev.clockwise.router.rehearsal.RehearsalRecorder;
+import dev.clockwise.router.rehearsal.RehearsalWriter;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationMeter;
 import dev.clockwise.router.replication.ReplicationSupervisor;
@@ -54,6 +56,7 @@ public final class RedisRouter implements AutoCloseable {
     private final ReadMeter readMeter = new ReadMeter();
     private final ReplicaMonitor replicaMonitor;
     private final BackendSelector backends;
+    private final RehearsalWriter rehearsal;
     private final ReplicationSupervisor supervisor;
     private final @Nullable NearCache nearCache;
     private final SharedCommandState shared;
@@ -93,7 +96,9 @@ public final class RedisRouter implements AutoCloseable {
                 uri -> ClusterSource.open(uri, defaults -> options.nodes()));
         FleetLoop controlLoop = fleet.controlLoop();
         discovery = CommandDiscovery.start(controlLoop);
-        backends = new BackendSelector(fleet, policy);
+        RehearsalRecorder recorder = new RehearsalRecorder();
+        rehearsal = new RehearsalWriter(controlLoop, recorder);
+        backends = new BackendSelector(fleet, policy, recorder);
         replicaMonitor = new ReplicaMonitor(fleet);
         controlLoop.watch(reroutePolicy.moveWatcher(controlLoop, fleet.table()));
         TrackingGuard guard = new TrackingGuard(controlLoop);
@@ -176,12 +181,18 @@ public final class RedisRouter implements AutoCloseable {
         return replicaMonitor;
     }
 
+    /** Returns the writer of this router's rehearsal records, which the caller must start. */
+    public RehearsalWriter rehearsal() {
+        return rehearsal;
+    }
+
     public ClientRegistry clients() {
         return clients;
     }
 
     @Override
     public void close() {
+        rehearsal.close();
         fleet.close();
     }
 }

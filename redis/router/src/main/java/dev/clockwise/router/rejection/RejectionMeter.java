@@ -1,5 +1,6 @@
 package dev.clockwise.router.rejection;
 
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.router.error.Reason;
@@ -7,8 +8,10 @@ import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,7 +32,9 @@ public final class RejectionMeter {
 
     private static final Logger LOG = LoggerFactory.getLogger(RejectionMeter.class);
     private static final long SAMPLE_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final String NO_PREFIX = "";
+    private static final Optional<ShardPrefix> NO_PREFIX = Optional.empty();
+    private static final Comparator<Optional<ShardPrefix>> BY_PREFIX =
+            Comparator.comparing(part -> part.orElse(null), Comparator.nullsFirst(Comparator.naturalOrder()));
     private static final Comparator<Series> BY_URGENCY = Comparator.comparing((Series each) -> each.reason.severity())
             .thenComparingLong(each -> -each.count)
             .thenComparing(Series::command);
@@ -54,7 +59,7 @@ public final class RejectionMeter {
             return remedy == null;
         }
 
-        public List<String> prefixesToUnshard() {
+        public List<ShardPrefix> prefixesToUnshard() {
             return remedy == null ? List.of() : remedy.prefixesToUnshard();
         }
     }
@@ -62,18 +67,20 @@ public final class RejectionMeter {
     private record Key(Reason reason, String command) {}
 
     /** Each series in one part for each shard prefix that has caused it, because prefixes are unsharded individually. */
-    private final Map<Key, Map<String, Series>> partsByKey = new ConcurrentHashMap<>();
+    private final Map<Key, Map<Optional<ShardPrefix>, Series>> partsByKey = new ConcurrentHashMap<>();
 
     /** Counts an error. The command table and the topology's shard prefixes bound the memory. */
     public void record(RouterError error, String client, long nowNanos) {
         Reason reason = error.reason();
         String command = error.command();
-        Map<String, Series> parts = partsByKey.computeIfAbsent(new Key(reason, command), key -> new TreeMap<>());
-        List<String> prefixes = error.remedy().prefixesToUnshard();
+        Map<Optional<ShardPrefix>, Series> parts =
+                partsByKey.computeIfAbsent(new Key(reason, command), key -> new TreeMap<>(BY_PREFIX));
+        List<Optional<ShardPrefix>> prefixes =
+                error.remedy().prefixesToUnshard().stream().map(Optional::of).toList();
         synchronized (parts) {
             Example sample = null;
             int increment = 1;
-            for (String prefix : prefixes.isEmpty() ? List.of(NO_PREFIX) : prefixes) {
+            for (Optional<ShardPrefix> prefix : prefixes.isEmpty() ? List.of(NO_PREFIX) : prefixes) {
                 Series old = parts.get(prefix);
                 long count = (old == null ? 0 : old.count) + increment;
                 increment = 0; // an error with several prefixes counts once
@@ -127,13 +134,14 @@ public final class RejectionMeter {
                 .toList();
     }
 
-    private static @Nullable Remedy remainingRemedy(Map<String, Series> parts, long nowNanos, Topology current) {
+    private static @Nullable Remedy remainingRemedy(
+            Map<Optional<ShardPrefix>, Series> parts, long nowNanos, Topology current) {
         Sharding sharding = current.sharding().orElse(null);
         Remedy remedy = null;
-        SortedSet<String> stillSharded = new TreeSet<>();
-        for (Map.Entry<String, Series> part :
+        SortedSet<ShardPrefix> stillSharded = new TreeSet<>();
+        for (Map.Entry<Optional<ShardPrefix>, Series> part :
                 parts.entrySet()) { // NO_PREFIX comes first, so unsharding takes precedence
-            String prefix = part.getKey();
+            ShardPrefix prefix = part.getKey().orElse(null);
             Series series = part.getValue();
             if (!series.isWithin(HISTORY, nowNanos)) {
                 continue;
@@ -141,31 +149,32 @@ public final class RejectionMeter {
             if (series.reason.severity() == Reason.Severity.OUTAGE && !series.isWithin(WINDOW, nowNanos)) {
                 // The remedy for a past outage, such as a recovery, may be wrong now.
                 remedy = Remedy.afterColon(series.reason.defaultRemedy());
-            } else if (prefix.equals(NO_PREFIX)) {
+            } else if (prefix == null) {
                 remedy = series.example.remedy();
             } else if (sharding == null) { // all keys are sharded now
                 return remedy != null ? remedy : Remedy.afterColon(series.reason.defaultRemedy());
-            } else if (stillSharded.addAll(
-                    sharding.prefixes().stream().filter(prefix::startsWith).toList())) {
+            } else if (stillSharded.addAll(sharding.allPrefixes().stream()
+                    .filter(other -> other.covers(prefix))
+                    .toList())) {
                 remedy = series.example.remedy().withPrefixesToUnshard(List.copyOf(stillSharded));
-            } else if (remedy == null && sharding.prefixes().stream().anyMatch(other -> other.startsWith(prefix))) {
+            } else if (remedy == null && sharding.allPrefixes().stream().anyMatch(prefix::covers)) {
                 remedy = Remedy.afterColon("send the command again to test it, because a narrower prefix is sharded");
             }
         }
         return remedy;
     }
 
-    private Stream<Map<String, Series>> snapshot() {
+    private Stream<Map<Optional<ShardPrefix>, Series>> snapshot() {
         return partsByKey.values().stream()
-                .<Map<String, Series>>map(parts -> {
+                .<Map<Optional<ShardPrefix>, Series>>map(parts -> {
                     synchronized (parts) {
-                        return new TreeMap<>(parts);
+                        return new LinkedHashMap<>(parts);
                     }
                 })
                 .filter(parts -> !parts.isEmpty());
     }
 
-    private static Series total(Map<String, Series> parts) {
+    private static Series total(Map<Optional<ShardPrefix>, Series> parts) {
         return parts.values().stream().reduce(Series::plus).orElseThrow();
     }
 }

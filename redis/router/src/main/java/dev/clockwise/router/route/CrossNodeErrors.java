@@ -1,7 +1,7 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.Sharding;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Remedy;
@@ -80,14 +80,9 @@ public final class CrossNodeErrors {
 
     /** Returns advice on how to co-locate keys under the current placement. */
     private static Remedy remedy(RoutingTable table, Stream<byte[]> keys, String alternatives) {
-        List<String> shardPrefixes =
-                table.topology().sharding().map(Sharding::prefixes).orElse(List.of());
-        List<String> prefixes = shardPrefixes.isEmpty()
-                ? List.of()
-                : keys.map(key -> new String(key, StandardCharsets.ISO_8859_1))
-                        .flatMap(key -> shardPrefixes.stream().filter(key::startsWith))
-                        .distinct()
-                        .toList();
+        List<ShardPrefix> prefixes = keys.flatMap(key -> table.placement().shardPrefixesOf(key).stream())
+                .distinct()
+                .toList();
         return Remedy.afterColon((prefixes.isEmpty() ? tagAdvice(table) : "") + alternatives + DOC_HINT)
                 .withPrefixesToUnshard(prefixes);
     }

@@ -1,10 +1,10 @@
 package dev.clockwise.router.route;
 
+import dev.clockwise.Placement;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.error.RouterError;
-import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.wire.command.CommandSpec;
@@ -17,7 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds and reads the keys of requests, and throws {@link RefusedException} for invalid or reserved ones. A key index
@@ -25,18 +26,24 @@ import java.util.stream.IntStream;
  */
 public final class RequestKeys {
     private final RoutingTable table;
-    private final KeyPositions positions = new KeyPositions(this::isUnshardedPattern);
+    private final KeyPositions positions;
 
     /** A reusable buffer, so that typical keys need no allocation. */
     private final byte[] scratch = new byte[4 << 10];
 
-    RequestKeys(RoutingTable table) {
+    RequestKeys(RoutingTable table, BiPredicate<byte[], byte[]> acceptsPattern) {
         this.table = table;
+        this.positions = new KeyPositions(acceptsPattern);
     }
 
     /** Returns copies of a request's keys or channels. */
     public List<byte[]> copyAll(CommandSpec spec, Request request) {
         find(spec, request);
+        return copyFound(request);
+    }
+
+    /** Returns copies of the keys that {@link #find} has just found in a request. */
+    public List<byte[]> copyFound(Request request) {
         List<byte[]> copies = new ArrayList<>(size());
         for (int i = 0; i < size(); i++) {
             copies.add(copy(request, i));
@@ -65,11 +72,6 @@ public final class RequestKeys {
         Databases.parseTarget(table, spec, request); // rejects a MOVE or COPY to a database beyond the count
     }
 
-    private boolean isUnshardedPattern(byte[] key, String patternPrefix) {
-        return !table.placement().isSharded(key, 0, key.length)
-                && !table.placement().mayShard(patternPrefix);
-    }
-
     /** Returns an array that starts with the key and is valid until the next call. Rejects reserved keys. */
     byte[] read(Request request, int argument) {
         int length = request.length(argument);
@@ -78,19 +80,25 @@ public final class RequestKeys {
         if (ReservedKeys.contains(key, length)) {
             String name = new String(key, 0, length, StandardCharsets.US_ASCII);
             throw new RefusedException(ErrorPrefix.ERR
-                    .error(
-                            Reason.UNSUPPORTED,
-                            "key '" + name + "' is reserved for "
-                                    + (name.equals(Fence.KEY) ? "fencing outdated routers" : "the replication state"))
+                    .error(Reason.UNSUPPORTED, "key '" + name + "' is reserved for " + ReservedKeys.purposeOf(name))
                     .withRemedy("choose another key"));
         }
         return key;
     }
 
     boolean haveSameTag(Request request) {
-        byte[] first = table.placement().affinity(copy(request, 0));
-        return IntStream.range(1, size())
-                .allMatch(i -> Arrays.equals(first, table.placement().affinity(copy(request, i))));
+        return findSeparateKey(table.placement(), copyFound(request)) == null;
+    }
+
+    /** Returns the first key that may be on another node than the first one, or null if they always stay together. */
+    public static byte @Nullable [] findSeparateKey(Placement placement, List<byte[]> keys) {
+        byte[] first = placement.affinity(keys.get(0));
+        for (int i = 1; i < keys.size(); i++) {
+            if (!Arrays.equals(first, placement.affinity(keys.get(i)))) {
+                return keys.get(i);
+            }
+        }
+        return null;
     }
 
     /** Returns the Redis Cluster slot of the current request's key at an index. */

@@ -51,7 +51,7 @@ public class RoutePlanner {
         this.table = table;
         this.policy = policy;
         this.rule = rule;
-        this.keys = new RequestKeys(table);
+        this.keys = new RequestKeys(table, this::acceptsPattern);
     }
 
     public final RoutingTable table() {
@@ -281,6 +281,18 @@ public class RoutePlanner {
                     routes.stream().map(Route.To::node).toList());
         }
     }
+
+    /** Returns whether SORT may use a pattern: its key and all keys that the pattern refers to are unsharded. */
+    protected boolean acceptsPattern(byte[] key, byte[] patternStart) {
+        return !table.placement().isSharded(key, 0, key.length)
+                && !table.placement().mayShard(patternStart);
+    }
+
+    /** Called with the keys and channels of each transaction that is sent or discarded, and of each watch that is canceled. */
+    public void onTransactionEnded(List<byte[]> transactionKeys, TransactionKind kind) {}
+
+    /** Called for each accepted command that works only with one node. */
+    public void onSingleNodeCommand(CommandSpec spec) {}
 
     static boolean areOnSameNode(List<Route.To> routes) {
         for (Route.To route : routes) {

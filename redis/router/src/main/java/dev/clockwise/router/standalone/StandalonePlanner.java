@@ -13,7 +13,7 @@ import dev.clockwise.wire.resp.Request;
 import java.util.List;
 
 /** Routes to unreplicated standalone servers, and records the accepted commands whose keys span hash slots. Not thread-safe. */
-public final class StandalonePlanner extends RoutePlanner {
+public class StandalonePlanner extends RoutePlanner {
     private final FleetLoop loop;
 
     private final TransactionPlanner transactions = new TransactionPlanner(this) {

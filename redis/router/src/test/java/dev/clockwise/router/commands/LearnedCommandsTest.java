@@ -152,10 +152,12 @@ class LearnedCommandsTest {
         await().untilAsserted(() -> assertThat(client.call("HELLO")).contains("8.8.0"));
     }
 
-    @Test
-    void searchCommandsAreRefusedOnSeveralNodes() throws Exception {
+    /** Redis 8 declares no key for a search, and older releases of the module declare the index as one. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void searchCommandsWorkOnlyOnOneNode(int key) throws Exception {
         String specs =
-                "*2\r\n" + command("FT.SEARCH", -1, "readonly", 1, 1) + command("FT.SUGLEN", -1, "readonly", 1, 1);
+                "*2\r\n" + command("FT.SEARCH", -1, "readonly", key, key) + command("FT.SUGLEN", -1, "readonly", 1, 1);
         int port = fleet.add(new CustomCommandServer(specs)).port();
         awaitReply(fleet.newFleet().startRouter(port).openClient(), "FT.SEARCH index word", "+OK");
         TestClient client = fleet.startRouter(

@@ -4,12 +4,14 @@ import static java.util.concurrent.TimeUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Remedy;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RejectionMeterTest {
@@ -19,8 +21,8 @@ class RejectionMeterTest {
     private final RejectionMeter meter = new RejectionMeter();
 
     private void reject(int hour, String... prefixes) {
-        Remedy remedy =
-                Remedy.afterColon(prefixes.length == 0 ? "tag them" : "").withPrefixesToUnshard(List.of(prefixes));
+        Remedy remedy = Remedy.afterColon(prefixes.length == 0 ? "tag them" : "")
+                .withPrefixesToUnshard(Stream.of(prefixes).map(ShardPrefix::of).toList());
         meter.record(
                 ErrorPrefix.CROSSNODE.error("keys").withRemedy(remedy).withCommand("rename"),
                 "app:1",

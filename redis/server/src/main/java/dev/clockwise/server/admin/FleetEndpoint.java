@@ -85,6 +85,7 @@ final class FleetEndpoint implements AdminEndpoint {
             writeHotKeys(json, fleet);
             RejectionJson.write(json, cluster);
             RejectionJson.writeUnshardCommand(json, fleet);
+            RehearsalJson.write(json, fleet);
             writeRouters(json, fleet);
             writeHistory(json, collector.history());
         });

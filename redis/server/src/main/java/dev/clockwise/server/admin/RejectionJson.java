@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.rejection.Example;
 import dev.clockwise.router.rejection.RejectionMeter;
@@ -39,12 +40,12 @@ final class RejectionJson {
                     json.text("lastAt", lastAt.toString())
                             .bool("recent", age(cluster, entry.series()).compareTo(RejectionMeter.WINDOW) < 0)
                             .bool("resolved", entry.isResolved())
-                            .array("unshard", entry.prefixesToUnshard(), json::text);
+                            .prefixes("unshard", entry.prefixesToUnshard());
                 });
     }
 
     static void writeUnshardCommand(Json json, FleetSnapshot fleet) {
-        Stream<String> prefixes =
+        Stream<ShardPrefix> prefixes =
                 fleet.cluster().rejectionHistory().stream().flatMap(entry -> entry.prefixesToUnshard().stream());
         json.text("unshardCommand", new SuggestedCommands(List.of(RouterView.of(fleet)), true).unshard(prefixes));
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The {@code /status} endpoint, used by {@code clockwise status}. Returns the health, nodes, routers and current move
@@ -41,7 +42,10 @@ final class StatusEndpoint implements AdminEndpoint {
         List<FleetCollector> selected = context.selectOrAll(query).stream()
                 .map(cluster -> Objects.requireNonNull(collectors.get(cluster.name())))
                 .toList();
-        CompletableFuture.allOf(selected.stream().map(FleetCollector::refresh).toArray(CompletableFuture<?>[]::new))
+        Stream<CompletableFuture<?>> rehearsals = context.selectOrAll(query).stream()
+                .map(cluster -> cluster.router().rehearsal().refresh());
+        CompletableFuture.allOf(Stream.concat(selected.stream().map(FleetCollector::refresh), rehearsals)
+                        .toArray(CompletableFuture<?>[]::new))
                 .orTimeout(NODE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failedOrLate -> null)
                 .join();
@@ -69,6 +73,7 @@ final class StatusEndpoint implements AdminEndpoint {
         FleetEndpoint.writePlacement(json, fleet.table());
         FleetEndpoint.writeRouters(json, fleet);
         RejectionJson.write(json, fleet.cluster());
+        RehearsalJson.write(json, fleet);
         FleetEndpoint.writeMoveAndResyncs(json, fleet);
     }
 

@@ -55,11 +55,14 @@ function row(node, style, scale, unsharded) {
     </tr>`;
 }
 
-const shardingNote = ({ shardPrefixes: prefixes, unshardedNode }) => html`
+function shardingNote({ shardPrefixes, shardPrefixesHex, followTags, unshardedNode }) {
+  const prefixes = [...shardPrefixes, ...shardPrefixesHex.map(hex => `{ hex: ${hex} }`)];
+  return html`
   <p class="sharding">Shard prefixes:
     ${prefixes.length ? prefixes.slice(0, MAX_PREFIXES).map(prefix => html`<code dir="auto">${escapeInvisible(prefix)}</code> `) : 'none.'}
     ${prefixes.length > MAX_PREFIXES ? `and ${count(prefixes.length - MAX_PREFIXES)} more.` : nothing}
-    <span>All other keys are on <bdi>${escapeInvisible(unshardedNode)}</bdi>, in addition to its share.</span></p>`;
+    <span>${followTags ? 'Keys follow their hash tags. ' : nothing}All other keys are on <bdi>${escapeInvisible(unshardedNode)}</bdi>, in addition to its share.</span></p>`;
+}
 
 export function nodesOf({ nodes, nodeCount, move, databases, method, sharding, commandsPerSecond, port }, ids, style) {
   const place = new Map(ids.map((id, i) => [id, i]));

@@ -125,6 +125,20 @@ export function rejections({ rejectionHistory, unshardCommand }) {
       <p>Remedy: ${each.remedy}</p></li>`)}</ul>`) : nothing;
 }
 
+/** Shows since when a fleet with one node has checked its traffic, and what would fail on several nodes. */
+export function rehearsal({ rehearsal: state }) {
+  if (!state) return nothing;
+  const { since, warning, failures, unshardCommand } = state;
+  return panel('rejections rehearsal', 'Rehearsal for several nodes', html`
+    <p>${since ? `Traffic has been checked since ${time(since)}.` : 'No traffic has been checked.'}
+      ${failures.length ? 'On several nodes, these commands would fail.' : since ? 'No command would fail on several nodes.' : nothing}</p>
+    ${warning ? html`<p class="note">Warning: ${warning}.</p>` : nothing}
+    ${unshardCommand ? html`<p>To keep their keys together: ${command(unshardCommand)}</p>` : nothing}
+    ${failures.length ? html`<ul>${failures.map(each => html`
+      <li><p><b>${each.command}</b> <small>would be ${each.outcome === 'split' ? 'split' : 'refused'} · ${count(each.count)} in total · last at ${time(each.lastAt)}${each.resolvable ? '' : ' · unsharding does not help'}</small></p>
+        <p class="key">${escapeInvisible(each.example)}</p></li>`)}</ul>` : nothing}`);
+}
+
 export const routers = ({ routers: seen }) => panel('routers', 'Routers', seen.length
   ? html`<ul>${seen.map(({ name, host, own, version, state }) => html`
       <li class="line"><bdi title=${escapeInvisible(name)}>${host}${own ? ' (this one)' : ` ${escapeInvisible(name)}`}</bdi>

@@ -1,6 +1,6 @@
 // The read-only fleet view: a headline, the ring chart, the node table and panels. Polls once per second.
 import { nodesOf } from './fleet-nodes.js';
-import { change, command, history, hotKeys, lookup, rejections, routers, time } from './fleet-panels.js';
+import { change, command, history, hotKeys, lookup, rehearsal, rejections, routers, time } from './fleet-panels.js';
 import { wheelOf } from './fleet-wheel.js';
 import { html, nothing, render } from './lit-html.js';
 import { naturalSort, nodeStyles } from './parts.js';
@@ -105,6 +105,7 @@ function draw() {
     <div class="fleet ${staleHeadline() ? 'old' : ''}">
       ${headline(fleet)}
       ${rejections(fleet)}
+      ${rehearsal(fleet)}
       <main>
         ${wheelOf(fleet, present, style, movement)}
         ${nodesOf(fleet, present, style)}

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param arity the number of arguments, including the name; a negative value -n means at least n
  * @param flags the command flags, such as {@code readonly}
  * @param keySpecs the locations of the command's keys
+ * @param dataType the type of its keys, from its ACL categories
  */
-record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec> keySpecs) {
-
+record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec> keySpecs, DataType dataType) {
     private static final Pattern NAME = Pattern.compile("[!-~&&[^|]]{1,64}([|][!-~&&[^|]]{1,64})?");
     private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final int MIN_REPLY_FIELDS = 6;
@@ -32,14 +32,15 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
     }
 
     CommandMetadata withArity(int newArity) {
-        return new CommandMetadata(name, newArity, flags, keySpecs);
+        return new CommandMetadata(name, newArity, flags, keySpecs, dataType);
     }
 
     /** Formats this command as a line of {@code redis-7.tsv}. */
     String format() {
         List<String> specs = new ArrayList<>();
         keySpecs.forEach(spec -> specs.add(spec.format()));
-        return String.join("\t", name, Integer.toString(arity), String.join(",", flags), String.join(" ", specs));
+        return String.join(
+                "\t", name, Integer.toString(arity), String.join(",", flags), String.join(" ", specs), dataType.name());
     }
 
     /** Parses the output of {@link #format}. */
@@ -50,7 +51,7 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
             specs.add(KeySpec.parse(spec));
         }
         List<String> flags = fields[2].isEmpty() ? List.of() : List.of(fields[2].split(",", -1));
-        return new CommandMetadata(fields[0], Integer.parseInt(fields[1]), flags, specs);
+        return new CommandMetadata(fields[0], Integer.parseInt(fields[1]), flags, specs, DataType.valueOf(fields[4]));
     }
 
     /**
@@ -87,8 +88,15 @@ record CommandMetadata(String name, int arity, List<String> flags, List<KeySpec>
                 specs.add(KeySpec.range(asInt(fields.get(3)), asInt(fields.get(4)), asInt(fields.get(5))));
             }
             String name = fields.get(0).toString().toLowerCase(Locale.ROOT);
+            List<String> categories = asList(fields.size() > 6 ? fields.get(6) : null).stream()
+                    .map(Value::toString)
+                    .toList();
             return new CommandMetadata(
-                    name, asInt(fields.get(1)), identifiers(fields.get(2)), ModuleKeys.correct(name, specs));
+                    name,
+                    asInt(fields.get(1)),
+                    identifiers(fields.get(2)),
+                    ModuleKeys.correct(name, specs),
+                    DataType.ofCommand(name, categories));
         } catch (IllegalArgumentException | ArithmeticException e) {
             return null;
         }

@@ -18,6 +18,11 @@ public final class CommandSpec {
     private static final Pattern SCRIPT_COMMANDS =
             Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
 
+    private static final Set<String> EXPIRY_COMMANDS = Set.of("expire", "pexpire", "expireat", "pexpireat", "persist");
+
+    /** The options of SET that only set an expiry, and take one argument. */
+    private static final List<String> SET_EXPIRY_OPTIONS = List.of("ex", "px", "exat", "pxat");
+
     private final CommandMetadata metadata;
     private final RoutingPolicy policy;
     private final List<KeySpec> keySpecs;
@@ -34,6 +39,7 @@ public final class CommandSpec {
     private final boolean script;
     private final boolean scriptBySha;
     private final boolean mayIncreaseMemory;
+    private final boolean singleNodeOnly;
 
     CommandSpec(CommandMetadata metadata, RoutingPolicy policy) {
         this.metadata = metadata;
@@ -41,6 +47,7 @@ public final class CommandSpec {
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
         this.scriptBySha = script && metadata.name().startsWith("evalsha");
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
+        this.singleNodeOnly = ModuleKeys.isSearchCommand(metadata.name());
         this.keyFinder = KeyFinder.of(metadata.name());
         this.numKeysRule = NumKeysRule.of(metadata.name());
         this.keySpecs = metadata.keySpecs().stream()
@@ -79,27 +86,55 @@ public final class CommandSpec {
         return metadata.arity();
     }
 
+    /** Returns the type of the keys that the command works on. */
+    public DataType dataType() {
+        return metadata.dataType();
+    }
+
     /** Returns the command's effect on keys. Use {@link #kind(Request)} to take options into account. */
     public CommandKind kind() {
         return kind;
     }
 
     /**
-     * Returns a request's effect on keys. A SET that depends on or returns the existing value counts as {@code MODIFY}.
+     * Returns a request's effect on keys. A SET counts as {@code MODIFY} if it has any option other than an expiry,
+     * because such options, like NX, GET and IFEQ, depend on or return the existing value.
      */
     public CommandKind kind(Request request) {
         if (kind != CommandKind.OVERWRITE || !name().equals("set")) {
             return kind;
         }
-        for (int i = 3; i < request.argumentCount(); i++) {
-            if (request.argumentEquals(i, "nx")
-                    || request.argumentEquals(i, "xx")
-                    || request.argumentEquals(i, "get")
-                    || request.argumentEquals(i, "keepttl")) {
+        for (int i = 3; i < request.argumentCount(); i += 2) {
+            if (!isSetExpiryOption(request, i)) {
                 return CommandKind.MODIFY;
             }
         }
         return kind;
+    }
+
+    private static boolean isSetExpiryOption(Request request, int argument) {
+        for (int i = 0; i < SET_EXPIRY_OPTIONS.size(); i++) {
+            if (request.argumentEquals(argument, SET_EXPIRY_OPTIONS.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a request may be part of a plain batch: it only overwrites, expires or deletes its keys. */
+    public boolean isPlainWrite(Request request) {
+        CommandKind effect = kind(request);
+        return effect == CommandKind.OVERWRITE || effect == CommandKind.DELETE || EXPIRY_COMMANDS.contains(name());
+    }
+
+    /** Returns whether the command works only in a fleet with one node, because it searches that node's keys. */
+    public boolean isSingleNodeOnly() {
+        return singleNodeOnly;
+    }
+
+    /** Returns why a command that {@link #isSingleNodeOnly} is refused on several nodes. */
+    public Refusal singleNodeRefusal() {
+        return Refusal.of(this, "a search index covers only one node's keys", "use a topology with one node");
     }
 
     /** Returns how the router handles this command. Use {@link #routingMode(Request)} to take options into account. */

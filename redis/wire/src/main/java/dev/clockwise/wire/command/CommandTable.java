@@ -196,7 +196,7 @@ public final class CommandTable {
     }
 
     /** Returns whether a command can only be used with a subcommand. */
-    boolean isContainer(CommandSpec spec) {
+    public boolean isContainer(CommandSpec spec) {
         return hasSubcommands(spec.name()) && !spec.acceptsArgumentCount(1);
     }
 

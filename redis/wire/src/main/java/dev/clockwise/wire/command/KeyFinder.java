@@ -34,7 +34,8 @@ enum KeyFinder {
                     int wildcard = pattern.indexOf('*');
                     if (wildcard >= 0
                             && !positions.acceptsPattern(
-                                    ByteBufUtil.getBytes(request.argument(1)), pattern.substring(0, wildcard))) {
+                                    ByteBufUtil.getBytes(request.argument(1)),
+                                    pattern.substring(0, wildcard).getBytes(StandardCharsets.ISO_8859_1))) {
                         positions.refuse(new Refusal(
                                 command.name() + " with a BY or GET pattern",
                                 "the keys that the pattern refers to may be on other nodes",

@@ -18,7 +18,7 @@ public final class KeyPositions {
     private @Nullable String error;
     private @Nullable Refusal refusal;
 
-    private final BiPredicate<byte[], String> acceptsPattern;
+    private final BiPredicate<byte[], byte[]> acceptsPattern;
 
     /** Creates a list for which a SORT with a BY or GET pattern is an error. */
     public KeyPositions() {
@@ -26,11 +26,11 @@ public final class KeyPositions {
     }
 
     /** Creates a list that accepts a SORT pattern if its key, and the text before its {@code *}, pass the test. */
-    public KeyPositions(BiPredicate<byte[], String> acceptsPattern) {
+    public KeyPositions(BiPredicate<byte[], byte[]> acceptsPattern) {
         this.acceptsPattern = acceptsPattern;
     }
 
-    boolean acceptsPattern(byte[] key, String patternPrefix) {
+    boolean acceptsPattern(byte[] key, byte[] patternPrefix) {
         return acceptsPattern.test(key, patternPrefix);
     }
 

@@ -26,6 +26,14 @@ final class ModuleKeys {
         };
     }
 
+    /**
+     * Returns whether a command uses a search index. RediSearch declares the name of an index as a key, or since Redis 8
+     * declares no key. Only its suggestion dictionaries are ordinary keys.
+     */
+    static boolean isSearchCommand(String command) {
+        return command.startsWith("ft.") && !command.startsWith("ft.sug");
+    }
+
     private static List<KeySpec> parse(String... specs) {
         return Stream.of(specs).map(KeySpec::parse).toList();
     }

@@ -51,6 +51,10 @@ record RoutingPolicy(
             hasKeys = true;
             allFixed &= spec.isFixed();
         }
+        if (!hasKeys && ModuleKeys.isSearchCommand(command.name())) {
+            CommandKind kind = command.flags().contains("readonly") ? CommandKind.READ : CommandKind.MODIFY;
+            return new RoutingPolicy(kind, RoutingMode.KEYED, ReplyAggregation.NONE, "", "", false);
+        }
         if (!hasKeys) {
             return refused("it has no keys, and its effect is unknown");
         }

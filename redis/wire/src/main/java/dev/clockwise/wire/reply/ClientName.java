@@ -16,8 +16,14 @@ public record ClientName(String owner, long version) {
     /** The name prefix for the connections of a mover, the process that copies keys during resharding. */
     public static final String MOVER_PREFIX = "clockwise:mover:";
 
+    private static final Pattern CLOCKWISE_NAME = Pattern.compile(".*/[0-9a-f]{8}(,.*)?");
     private static final String VERSION_LABEL = ",version:";
     private static final Pattern VERSION = Pattern.compile("\\d{1,19}");
+
+    /** Returns whether a connection with this name belongs to a router, a mover or another Clockwise command. */
+    public static boolean isClockwise(String name) {
+        return CLOCKWISE_NAME.matcher(name).matches();
+    }
 
     /** Parses any name, including those of other programs. */
     public static ClientName parse(String name) {

@@ -116,6 +116,13 @@ public final class MonitorParser {
         return state == State.HEADER && bufferedText().matches("\\W*+(OK)?\\s*");
     }
 
+    /** Returns the complete words of the current line, if it has a header but was cut off within a word. */
+    public @Nullable MonitorLine truncatedLine() {
+        return state == State.HEADER || state == State.BETWEEN_WORDS || (state == State.INVALID && words.isEmpty())
+                ? null
+                : new MonitorLine(database, client, words, false, longestWord);
+    }
+
     /** Returns the current line, or null if it is malformed or ends inside an argument, and starts the next one. */
     public @Nullable MonitorLine endLine() {
         MonitorLine line =

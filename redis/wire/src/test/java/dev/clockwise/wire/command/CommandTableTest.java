@@ -224,7 +224,7 @@ class CommandTableTest {
         CommandTable learnedTable = TABLE.learn(
                 list(
                         command("JSON.MGET", "readonly", 1, spec(1)),
-                        command("ft.search", "readonly", 0),
+                        command("graph.list", "readonly", 0),
                         command("ft.drop", "admin", 1, spec(1)),
                         command("ts.merge", "movablekeys", 1, spec(1)),
                         command("far", "readonly", 1, spec(Integer.MAX_VALUE)),
@@ -244,17 +244,17 @@ class CommandTableTest {
         assertThat(find(learnedTable, "get", "a")).isSameAs(requireSpec("get", "a"));
         assertThat(find(learnedTable, "config", "new")).hasToString("config|new (REFUSED)");
         assertThat(find(learnedTable, "orphan", "sub")).isNull();
-        CommandSpec search = find(learnedTable, "FT.SEARCH", "index");
+        CommandSpec search = find(learnedTable, "GRAPH.LIST", "index");
         assertThat(search).isNotNull();
         assertThat(search.refusal().toString())
-                .isEqualTo("ERR command 'ft.search' is refused: it has no keys, and its effect is unknown");
+                .isEqualTo("ERR command 'graph.list' is refused: it has no keys, and its effect is unknown");
         CommandSpec wait = find(learnedTable, "WAITAOF");
         assertThat(wait).isNotNull();
         assertThat(wait.note()).startsWith("node connections are shared");
         CommandSpec drop = find(learnedTable, "FT.DROP", "index");
         assertThat(drop).isNotNull();
         assertThat(drop.note()).startsWith("it is an administrative command");
-        assertThat(learnedTable.learn(list(command("ft.search", "readonly", 0)), "b"))
+        assertThat(learnedTable.learn(list(command("graph.list", "readonly", 0)), "b"))
                 .isSameAs(learnedTable);
         assertThat(TABLE.learn(new Value.Error("NOPERM"), "a")).isSameAs(TABLE);
         assertThat(find(TABLE, "json.mget", "a")).isNull();

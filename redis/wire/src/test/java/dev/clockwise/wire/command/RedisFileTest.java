@@ -28,7 +28,7 @@ class RedisFileTest {
             Set<String> lines = new TreeSet<>(byName());
             CommandMetadata.parseAll(reply).forEach(command -> lines.add(command.format()));
             String head = "# The commands of redis-server 7.0, made from its reply to COMMAND by RedisFileTest:"
-                    + " name, arity, flags, places of keys.\n";
+                    + " name, arity, flags, places of keys, data type.\n";
             Generated.check(
                     Generated.path(FOLDER + "redis-7.tsv"),
                     lines.stream().map(line -> line + "\n").collect(Collectors.joining("", head, "")),

@@ -19,6 +19,7 @@ import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
+import dev.clockwise.router.route.TransactionKind;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
@@ -143,7 +144,7 @@ public final class Transaction {
                 case "watch" ->
                     command.pending().completeWithError(ErrorPrefix.ERR.error("WATCH inside MULTI is not allowed"));
                 case "exec" -> exec(command, backend);
-                case "discard" -> cancel(command);
+                case "discard" -> cancel(command, backend);
                 default -> queue(command, backend);
             }
         } else {
@@ -153,7 +154,7 @@ public final class Transaction {
                     command.pending().complete(Unpooled.wrappedBuffer(OK));
                 }
                 case "watch" -> watch(command, backend);
-                case "unwatch" -> cancel(command);
+                case "unwatch" -> cancel(command, backend);
                 default ->
                     command.pending()
                             .completeWithError(
@@ -359,12 +360,20 @@ public final class Transaction {
 
     private void submit(Command exec, Backend backend, List<TransactionPart> parts) {
         backend.planner().transactions().onSent(body.keysWithoutChannels());
+        backend.planner().onTransactionEnded(body.keys(), kind());
         reset();
         client.session().memory().update(); // from now on, the commands are charged to the node connections
         if (parts.get(0).connection() != null) {
             client.session().suspendUntilReplied();
         }
         backend.sendTransaction(exec, parts);
+    }
+
+    private TransactionKind kind() {
+        if (watch.isActive() || !maySplit) {
+            return watch.isActive() ? TransactionKind.WATCHED : TransactionKind.ATOMIC;
+        }
+        return body.hasOnlyPlainWrites() ? TransactionKind.BATCH : TransactionKind.SPLITTABLE;
     }
 
     /** Returns an action that restores the current transaction state and retries its EXEC. */
@@ -383,7 +392,8 @@ public final class Transaction {
      * Handles DISCARD and UNWATCH. Replies after the connection is back in the pool, so that the client's next WATCH
      * can reuse it.
      */
-    private void cancel(Command command) {
+    private void cancel(Command command, Backend backend) {
+        backend.planner().onTransactionEnded(body.keys(), kind());
         if (watch.connection() != null) {
             client.session().suspendUntilReplied();
         }

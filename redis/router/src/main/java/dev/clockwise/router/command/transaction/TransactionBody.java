@@ -20,6 +20,7 @@ final class TransactionBody {
     private final BitSet channels = new BitSet(0);
 
     private long bytes;
+    private boolean onlyPlainWrites = true;
     private int highestTargetDatabase;
 
     void addKeys(List<byte[]> added) {
@@ -36,6 +37,7 @@ final class TransactionBody {
             channels.set(keys.size(), keys.size() + commandKeys.size());
         }
         addKeys(commandKeys);
+        onlyPlainWrites = onlyPlainWrites && command.spec().isPlainWrite(request);
         bytes += request.frame().readableBytes() + ENTRY_OVERHEAD_BYTES;
         highestTargetDatabase = Math.max(highestTargetDatabase, targetDatabase);
         if (!command.session().reserveOrEvict(0)) {
@@ -60,6 +62,10 @@ final class TransactionBody {
                         .filter(i -> !channels.get(i))
                         .mapToObj(keys::get)
                         .toList();
+    }
+
+    boolean hasOnlyPlainWrites() {
+        return onlyPlainWrites;
     }
 
     long bytes() {

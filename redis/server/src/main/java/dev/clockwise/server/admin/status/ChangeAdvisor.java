@@ -54,7 +54,7 @@ public final class ChangeAdvisor {
                 .flatMap(sharding -> target.nodes().stream()
                         .filter(node -> node.isActive() && !isDown(node.id()))
                         .findFirst()
-                        .map(node -> target.withSharding(Sharding.of(sharding.prefixes(), node.id()))))
+                        .map(node -> target.withSharding(sharding.withUnshardedNode(node.id()))))
                 .orElse(target);
     }
 

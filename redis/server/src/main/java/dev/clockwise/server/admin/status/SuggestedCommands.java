@@ -1,8 +1,9 @@
 package dev.clockwise.server.admin.status;
 
-import dev.clockwise.router.error.Remedy;
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.function.Predicate;
@@ -72,8 +73,9 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
     }
 
     /** Suggests one move that unshards all of the prefixes, if there are any. */
-    public String unshard(Stream<String> prefixes) {
-        String options = Remedy.unshardOptions(prefixes.distinct().sorted().toList());
+    public String unshard(Stream<ShardPrefix> prefixes) {
+        String options =
+                ShardingFormat.unshardOptions(prefixes.distinct().sorted().toList());
         return commandIf(canMove() && !options.isEmpty(), "move", " " + options);
     }
 

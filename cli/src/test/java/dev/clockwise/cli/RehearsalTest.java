@@ -1,0 +1,254 @@
+package dev.clockwise.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.clockwise.router.LocalRouter;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
+import dev.clockwise.testkit.RedisServer;
+import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Tests the rehearsal of a fleet with one node on real servers, from the router's records to the move. */
+@SuppressWarnings("NullAway.Init")
+class RehearsalTest {
+    private static final String SHARDING =
+            "shardPrefixes: ['a:', 'b:', 'c:', 'My App:', { hex: 01 }], followTags: true, unshardedNode: one";
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private final FleetOperator operator = new FleetOperator(fleet);
+    private RedisServer server;
+    private ServedRouter router;
+
+    @BeforeEach
+    void startServer() throws Exception {
+        server = fleet.startServer();
+        Files.writeString(fleet.topologyFile(), document(SHARDING, List.of(server)));
+    }
+
+    private static String document(String options, List<RedisServer> servers) {
+        return IntStream.range(0, servers.size())
+                .mapToObj(i -> "{ id: " + (i == 0 ? "one" : "n" + i) + ", address: '127.0.0.1:"
+                        + servers.get(i).port() + "' }")
+                .collect(Collectors.joining(
+                        ", ", "clockwise: 1\nplacement: { type: slots, tag: '{}', " + options + " }\nnodes: [", "]\n"));
+    }
+
+    private TestClient startRouter(String fields) throws IOException, InterruptedException {
+        router = ServedRouter.start(fleet, fleet.topologyFile(), fields);
+        Waits.until(() -> !rehearsal().get("since").isNull());
+        return router.openClient();
+    }
+
+    private JsonNode rehearsal() throws IOException, InterruptedException {
+        return router.json("/status").at("/clusters/0/rehearsal");
+    }
+
+    private List<String> failingCommands() throws IOException, InterruptedException {
+        return rehearsal().get("failures").findValuesAsString("command");
+    }
+
+    private long failingCalls() throws IOException, InterruptedException {
+        return rehearsal().get("failures").findValues("count").stream()
+                .mapToLong(JsonNode::asLong)
+                .sum();
+    }
+
+    private String growth() throws IOException, InterruptedException {
+        return "move --yes --no-save --add two --address two=redis://127.0.0.1:"
+                + fleet.startServer().port();
+    }
+
+    /** Sends commands for 20 values of {@code #}, and returns whether the router has refused any. */
+    private static boolean isRefused(TestClient client, String commands) throws IOException {
+        boolean refused = false;
+        for (int i = 0; i < 20; i++) {
+            for (String command : commands.replace("#", "" + i).split(";", -1)) {
+                refused |= client.call(command).matches("(?s)-(CROSSNODE|ERR .* is refused).*");
+            }
+        }
+        return refused;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", transactions: split"})
+    void recordsPredictWhatSeveralNodesRefuse(String fields) throws Exception {
+        Path three = fleet.folder().resolve("three.yaml");
+        Files.writeString(
+                three, document(SHARDING, List.of(fleet.startServer(), fleet.startServer(), fleet.startServer())));
+        TestClient grown = ServedRouter.start(fleet.newFleet(), three, fields).openClient();
+        TestClient single = startRouter(fields);
+        List<String> refused = new ArrayList<>();
+
+        for (String commands : List.of(
+                "SET a:# v;MSET a:# v b:# v;MGET a:# x;DEL a:# b:#",
+                "SINTER x# y#;SINTER a:# lock:{a:#};SINTER a:{#} b:{#}",
+                "SINTER a:# a:x#",
+                "SINTER a:# x",
+                "MSETNX a:# v b:# v",
+                "EVAL return(1) 2 a:# b:#",
+                "EVAL return(1) 0;EVAL return(1) 1 a:#",
+                "RPUSH a:q# v;BLPOP a:q# a:r# 1",
+                "SORT x BY y*",
+                "SORT x BY a:*",
+                "SORT a:s# GET y*",
+                "MULTI;SET a:# v;EXPIRE a:x# 9;DEL a:y# a:z#;EXEC",
+                "MULTI;INCR x#;INCR y#;EVAL return(1) 0;PUBLISH news v;EXEC",
+                "MULTI;SINTER a:# a:x#;EXEC",
+                "WATCH a:#;MULTI;SET a:x# v;EXEC",
+                "WATCH a:#;MULTI;SET a:# v;PUBLISH news v;EXEC",
+                "WATCH a:#;WATCH b:#;UNWATCH",
+                "WATCH a:#;MULTI;SET b:# v;DISCARD")) {
+            long before = failingCalls();
+            assertThat(isRefused(single, commands))
+                    .as("%s on one node", commands)
+                    .isFalse();
+            boolean recorded = failingCalls() > before;
+            assertThat(recorded).as(commands).isEqualTo(isRefused(grown, commands));
+            if (recorded) {
+                refused.add(commands);
+            }
+        }
+        assertThat(refused).hasSize(fields.isEmpty() ? 13 : 12);
+    }
+
+    @Test
+    void splitTransactionsAreRecordedUnlessTheyArePlainBatches() throws Exception {
+        TestClient client = startRouter(", transactions: split");
+
+        isRefused(client, "MULTI;SET a:# v EX 9;SET a:x# v;EXEC");
+        isRefused(
+                client,
+                "MULTI;INCR b:#;INCR b:x#;EXEC;MULTI;SET c:# v NX;SET c:x# v;EXEC;MULTI;SET c:# v;SET b:y# v;EXEC");
+
+        assertThat(rehearsal().get("failures"))
+                .map(failure -> failure.get("outcome").asString() + failure.get("prefixes") + failure.get("count"))
+                .containsExactlyInAnyOrder("split[\"b:\"]20", "split[\"c:\"]20", "split[\"b:\",\"c:\"]20");
+    }
+
+    @Test
+    @Tag("long")
+    void moveStopsAndPrintsACommandThatWorks() throws Exception {
+        TestClient client = startRouter("");
+        List<List<String>> commands = List.of(
+                List.of("EVAL", "return 'hunter'", "2", "a:qwertyuiop", "a:4f9c81d2"),
+                List.of("SUNION", "a:7", "b:{a:7}"),
+                List.of("SUNION", "My App:1", "\u00012"));
+        for (List<String> command : commands) {
+            assertThat(client.ask(command.toArray(String[]::new))).doesNotStartWith("-");
+        }
+
+        String status = CommandRun.expecting(
+                        0, "status --admin " + router.admin().url())
+                .text();
+        assertThat(status)
+                .contains("HEALTHY", "rehearsal: traffic checked since 20", "EVAL", " a:… ", "0x01… My App:…")
+                .doesNotContain("hunter", "qwe", "4f9");
+        assertThat(server.call("HGETALL " + ReservedKeys.REHEARSAL)).doesNotContain("hunter", "qwe", "4f9");
+        assertThat(client.call("KEYS *") + client.call("DBSIZE")).isEqualTo("*0\r\n:0\r\n");
+        assertThat(client.call("DEL " + ReservedKeys.REHEARSAL)).contains("is reserved for the records");
+
+        String growth = growth();
+        String options = " --unshard-hex 01 --unshard 'My App:' --unshard a: --unshard b:";
+        assertThat(operator.run(1, growth).text())
+                .contains(
+                        "risk (rehearsal)",
+                        "EVAL a:… a:… (1 time",
+                        "  clockwise " + growth + " -t " + fleet.topologyFile() + options + "\n");
+        assertThat(operator.run(1, growth + " --json --unshard a:").json().at("/preflight/unshard"))
+                .hasToString("[\"My App:\",\"b:\"]");
+        operator.run(0, growth + options.replace("--unshard 'My App:'", "--unshard-hex 4d79204170703a"));
+
+        assertThat(operator.revision().topology().sharding().orElseThrow().allPrefixes())
+                .hasToString("[c:]");
+        for (List<String> command : commands) {
+            assertThat(client.ask(command.toArray(String[]::new))).doesNotStartWith("-");
+        }
+        assertThat(rehearsal().isNull()).isTrue();
+        assertThat(server.call("EXISTS " + ReservedKeys.REHEARSAL)).startsWith(":0");
+        assertThat(operator.run(1, "move --shard a:").text()).contains("sharding \"a:\" was not rehearsed");
+        assertThat(operator.run(2, "topology clear-rehearsal").err())
+                .hasLineCount(1)
+                .contains("one standalone node");
+    }
+
+    @Test
+    @Tag("long")
+    void forceOverridesTheRecordsAndNewPrefixesGetWarnings() throws Exception {
+        TestClient client = startRouter("");
+        client.call("MSET a:1 v b:1 v c:1 v d:1 v");
+        client.call("RENAME a:1 a:2");
+        Waits.until(() -> server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("rename"));
+
+        assertThat(operator.run(0, growth() + " --force --shard d: --shard ^e:").text())
+                .contains("risk (rehearsal)", "sharding \"^e:\", \"d:\" was not rehearsed")
+                .contains("none of 4 sampled keys starts with { hex: 01 }, \"My App:\", \"^e:\"");
+    }
+
+    @Test
+    void lostRecordsDoNotLookCleanAndClearedOnesStayCleared() throws Exception {
+        TestClient client = startRouter("");
+        client.call("SINTER a:1 a:2");
+        assertThat(rehearsal().get("warning").isNull()).isTrue();
+
+        client.call("FLUSHALL");
+
+        assertThat(failingCommands()).containsExactly("sinter");
+        assertThat(CommandRun.expecting(0, "status --admin " + router.admin().url())
+                        .text())
+                .contains("warning: the checked period was restarted, because the stored records were flushed");
+
+        assertThat(operator.run(0, "topology clear-rehearsal").text()).startsWith("Deleted 1 record.");
+
+        assertThat(failingCommands()).isEmpty();
+        assertThat(rehearsal().get("cause").asString()).isEqualTo("cleared");
+    }
+
+    @Test
+    @Tag("long")
+    void recordsThatAFullServerRejectsDoNotLookClean() throws Exception {
+        TestClient client = startRouter("");
+        server.call("CONFIG SET maxmemory 1");
+
+        client.call("SINTER a:1 a:2");
+
+        assertThat(rehearsal().get("warning").asString()).contains("could not be stored", "OOM");
+        assertThat(rehearsal().get("since").isNull()).isTrue();
+        assertThat(operator.run(2, "topology clear-rehearsal").err()).contains("OOM", "not cleared");
+        assertThat(operator.run(1, growth().replace(" --yes", "")).text()).contains("warning (not-rehearsed)");
+
+        server.call("CONFIG SET maxmemory 0");
+        Waits.until(() -> server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("sinter"));
+        assertThat(rehearsal().get("cause").asString()).isEqualTo("lost");
+    }
+
+    @Test
+    void embeddedRouterOfAShortJobStoresItsRecordsWhenItCloses() throws Exception {
+        try (LocalRouter local = LocalRouter.start(fleet.topologyFile().toString());
+                TestClient client = new TestClient(local.uri().getPort())) {
+            client.ask("AUTH", local.uri().getUserInfo().split(":", 2)[1]);
+            assertThat(client.call("SINTER a:1 a:2")).startsWith("*0");
+        }
+
+        startRouter("");
+
+        assertThat(failingCommands()).containsExactly("sinter");
+    }
+}

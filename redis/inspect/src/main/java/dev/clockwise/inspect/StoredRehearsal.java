@@ -1,0 +1,91 @@
+package dev.clockwise.inspect;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.BlockingNodeClient;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.node.Handshake;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.rehearsal.RehearsalFormat;
+import dev.clockwise.router.rehearsal.RehearsalSettings;
+import dev.clockwise.router.rehearsal.RehearsalState;
+import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.router.resharding.RecentPlacements;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.wire.reply.InfoReply;
+import dev.clockwise.wire.resp.Value;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Accesses the records of a rehearsal at a fleet's only server. Methods block, and throw {@link MoveException}. */
+public final class StoredRehearsal implements AutoCloseable {
+    private final NodeClientFactory factory;
+    private final BlockingNodeClient client;
+
+    public StoredRehearsal(Node node, UnaryOperator<NodeOptions> options) {
+        factory = NodeClientFactory.unfenced(options);
+        client = new BlockingNodeClient(factory, node, Long.MAX_VALUE);
+    }
+
+    /** Returns the node at which routers keep the records, unless a fleet with this revision does not rehearse. */
+    public static Optional<Node> nodeOf(Revision revision) {
+        return onlyNodeOf(revision.topology())
+                .filter(node -> revision.replication().isEmpty());
+    }
+
+    private static Optional<Node> onlyNodeOf(Topology topology) {
+        List<Node> active = topology.nodes().stream().filter(Node::isActive).toList();
+        return active.size() == 1 && !ClusterReference.isCluster(topology)
+                ? Optional.of(active.get(0))
+                : Optional.empty();
+    }
+
+    /** Deletes the records if a move has taken a fleet from one node to several, or into a cluster. */
+    public static void deleteIfGrown(Topology before, Topology after, UnaryOperator<NodeOptions> options) {
+        onlyNodeOf(before).filter(node -> onlyNodeOf(after).isEmpty()).ifPresent(node -> {
+            try (StoredRehearsal rehearsal = new StoredRehearsal(node, options)) {
+                rehearsal.client.call("DEL", ReservedKeys.REHEARSAL);
+            }
+        });
+    }
+
+    public RehearsalState read() {
+        return RehearsalFormat.parse(client.await("HGETALL", RehearsalFormat.readFields(client.async())));
+    }
+
+    /** Returns the server's run id, as routers determine it. */
+    public String runId() {
+        Value info = client.send("INFO", "server"); // an error reply has no run id
+        return InfoReply.parse(info.toString()).runId().orElse(Handshake.UNKNOWN_RUN_ID);
+    }
+
+    /** Returns the routers that are connected to the server. */
+    public List<Presence> routers() {
+        return Presence.parseAll(client.clients());
+    }
+
+    /**
+     * Replaces the records with a new period, and returns their number. One transaction does both, because routers
+     * restore missing records.
+     */
+    public int clear(Topology topology, Instant now) {
+        int records = read().records().size();
+        RehearsalState cleared =
+                RehearsalState.cleared(RehearsalSettings.of(RecentPlacements.of(topology)), runId(), now);
+        client.call("MULTI");
+        client.call("DEL", ReservedKeys.REHEARSAL);
+        client.await("HSET", client.async().execute(RehearsalFormat.setCommand(RehearsalFormat.format(cleared))));
+        client.call("EXEC");
+        return records;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        factory.close();
+    }
+}

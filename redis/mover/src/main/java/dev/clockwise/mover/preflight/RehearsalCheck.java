@@ -1,0 +1,155 @@
+package dev.clockwise.mover.preflight;
+
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.RISK;
+import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
+import dev.clockwise.Topology;
+import dev.clockwise.inspect.Presence;
+import dev.clockwise.inspect.StoredRehearsal;
+import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.rehearsal.CheckedPeriod;
+import dev.clockwise.router.rehearsal.RehearsalForecast;
+import dev.clockwise.router.rehearsal.RehearsalRecord;
+import dev.clockwise.router.rehearsal.RehearsalSettings;
+import dev.clockwise.router.rehearsal.RehearsalState;
+import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.router.resharding.RecentPlacements;
+import dev.clockwise.topology.document.Feature;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.ShardingFormat;
+import dev.clockwise.topology.text.Formatting;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * What the routers' rehearsal says about a move to several nodes.
+ *
+ * @param prefixesToUnshard the shard prefixes that the target must not have, so that the recorded commands keep working
+ */
+public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> prefixesToUnshard) {
+    public static final RehearsalCheck NONE = new RehearsalCheck(List.of(), List.of());
+
+    private static final int MAX_LISTED = 3;
+    private static final String NOT_REHEARSED = "not-rehearsed";
+    private static final String DOC_HINT = "see docs/reference/rehearsal.md";
+
+    /** Reads the records, if the fleet has one node. Otherwise, only the topologies are compared. */
+    public static RehearsalCheck of(Revision current, Topology target, UnaryOperator<NodeOptions> options) {
+        if (ClusterReference.isCluster(target) || ColocationCheck.activeNodes(target) < 2) {
+            return NONE;
+        }
+        Placement after = RecentPlacements.of(target);
+        Node node = StoredRehearsal.nodeOf(current).orElse(null);
+        if (node == null) {
+            Optional<String> unchecked = ColocationCheck.activeNodes(current.topology()) == 1
+                    ? Optional.of("routers do not rehearse with built-in replication")
+                    : describeUnchecked(RehearsalSettings.of(RecentPlacements.of(current.topology())), after)
+                            .filter(unused -> current.topology().sharding().isPresent());
+            return new RehearsalCheck(
+                    unchecked.map(RehearsalCheck::notRehearsed).stream().toList(), List.of());
+        }
+        try (StoredRehearsal stored = new StoredRehearsal(node, options)) {
+            RehearsalState state = stored.read();
+            RehearsalForecast forecast = RehearsalForecast.of(state, after);
+            List<PreflightFinding> findings = new ArrayList<>(checkFailures(forecast));
+            findings.addAll(checkPeriod(state, after, stored));
+            return new RehearsalCheck(findings, forecast.prefixesToUnshard());
+        } catch (MoveException e) {
+            return new RehearsalCheck(
+                    List.of(new PreflightFinding(
+                            RISK,
+                            "rehearsal",
+                            "the rehearsal's records could not be read (" + e.getMessage() + "): repeat the move")),
+                    List.of());
+        }
+    }
+
+    private static List<PreflightFinding> checkFailures(RehearsalForecast forecast) {
+        List<RehearsalRecord> resolvable = new ArrayList<>(forecast.failures());
+        resolvable.removeAll(forecast.unresolved());
+        List<PreflightFinding> findings = new ArrayList<>();
+        if (!resolvable.isEmpty()) {
+            findings.add(risk(resolvable, "keep their keys unsharded"));
+        }
+        if (!forecast.unresolved().isEmpty()) {
+            findings.add(risk(forecast.unresolved(), "--unshard does not help; " + DOC_HINT + "#remedies"));
+        }
+        return findings;
+    }
+
+    private static PreflightFinding risk(List<RehearsalRecord> records, String remedy) {
+        List<String> examples = records.stream()
+                .map(record -> record.describe() + " (" + Formatting.plural(record.count(), "time") + ", last at "
+                        + format(record.last()) + ")")
+                .toList();
+        return new PreflightFinding(
+                RISK,
+                "rehearsal",
+                "routers have served " + Formatting.list(examples, MAX_LISTED)
+                        + ", which would fail or lose atomicity on several nodes: " + remedy);
+    }
+
+    private static List<PreflightFinding> checkPeriod(RehearsalState state, Placement after, StoredRehearsal stored) {
+        CheckedPeriod period = state.period();
+        if (period == null || !period.runId().equals(stored.runId())) {
+            return List.of(notRehearsed("no router has stored complete records since the server started"));
+        }
+        List<PreflightFinding> findings = new ArrayList<>();
+        findings.add(new PreflightFinding(
+                WARNING,
+                "rehearsal-period",
+                "routers have checked the traffic since " + format(period.since())
+                        + period.warning().map(warning -> " (" + warning + ")").orElse("")
+                        + ": make sure that every rare job has run since then"));
+        describeUnchecked(period.settings(), after)
+                .map(RehearsalCheck::notRehearsed)
+                .ifPresent(findings::add);
+        try {
+            List<String> older = stored.routers().stream()
+                    .map(Presence::router)
+                    .filter(router -> !Feature.isRehearsingRelease(router))
+                    .distinct()
+                    .toList();
+            if (!older.isEmpty()) {
+                findings.add(notRehearsed(
+                        "routers of older releases record nothing (" + Formatting.list(older, MAX_LISTED) + ")"));
+            }
+        } catch (MoveException e) {
+            findings.add(notRehearsed("the routers could not be listed (" + e.getMessage() + ")"));
+        }
+        return findings;
+    }
+
+    /** Describes how a placement may separate keys that stayed together under the checked settings. */
+    private static Optional<String> describeUnchecked(RehearsalSettings checked, Placement after) {
+        RehearsalSettings settings = RehearsalSettings.of(after);
+        if (checked.covers(settings)) {
+            return Optional.empty();
+        }
+        List<String> added = settings.prefixes().stream()
+                .filter(prefix -> !checked.prefixes().contains(prefix))
+                .map(ShardingFormat::quoted)
+                .toList();
+        return Optional.of(
+                checked.digest().equals(settings.digest())
+                        ? "sharding " + Formatting.list(added, MAX_LISTED) + " was not rehearsed"
+                        : "the new sharding or tag settings were not rehearsed");
+    }
+
+    private static PreflightFinding notRehearsed(String reason) {
+        return new PreflightFinding(
+                WARNING, NOT_REHEARSED, reason + ", so rare commands may fail after the move: " + DOC_HINT);
+    }
+
+    private static String format(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+}

@@ -1,0 +1,169 @@
+package dev.clockwise.router.rehearsal;
+
+import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.fence.ReservedKeys;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.io.BackgroundTasks;
+import dev.clockwise.router.node.NodeClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Synchronizes a router's records with the hash at the server: it reads the hash, and writes the fields that differ.
+ * Routers that do so concurrently can lose a count, but not a record. Scripts and transactions are avoided, because the
+ * preflight of a move would find them in the server's statistics. Thread-safe; the work runs in one event loop.
+ */
+public final class RehearsalWriter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RehearsalWriter.class);
+    private static final Duration WRITE_INTERVAL = Duration.ofSeconds(1);
+
+    /** The number of intervals after which a router without new records checks that the hash is intact. */
+    private static final int IDLE_INTERVALS = 5;
+
+    private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
+
+    private final FleetLoop loop;
+    private final RehearsalRecorder recorder;
+    private volatile RehearsalState known = RehearsalState.EMPTY;
+    private volatile @Nullable String error;
+    private volatile @Nullable Future<?> timer;
+
+    /** The latest synchronization. It never fails. */
+    private CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
+
+    private int idleIntervals;
+
+    /** Creates a writer, which is inactive until {@link #start} is called. */
+    public RehearsalWriter(FleetLoop loop, RehearsalRecorder recorder) {
+        this.loop = loop;
+        this.recorder = recorder;
+    }
+
+    /** Starts to write periodically. Call at most once. */
+    public void start() {
+        timer = BackgroundTasks.repeat(loop.eventLoop(), WRITE_INTERVAL, this::tick);
+    }
+
+    /** Returns the records of all routers, as of the last synchronization. */
+    public RehearsalState state() {
+        return known;
+    }
+
+    /** Returns why the last synchronization failed, if it did. */
+    public Optional<String> error() {
+        return Optional.ofNullable(error);
+    }
+
+    private void tick() {
+        boolean idle = recorder.isEmpty() && known.period() != null && error == null;
+        if (latest.isDone() && (!idle || ++idleIntervals >= IDLE_INTERVALS)) {
+            latest = synchronize();
+        }
+    }
+
+    /** Synchronizes now. The result completes when {@link #state} is current or the attempt has failed. */
+    public CompletableFuture<Void> refresh() {
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(
+                        unused -> {
+                            latest = latest.thenComposeAsync(done -> synchronize(), loop.eventLoop());
+                            return latest;
+                        },
+                        loop.eventLoop());
+    }
+
+    private CompletableFuture<Void> synchronize() {
+        idleIntervals = 0;
+        RoutingTable table = loop.table();
+        if (!RehearsalRecorder.isRehearsing(table) || loop.isClosed()) {
+            RehearsalRecorder.Batch unused = recorder.drain();
+            known = RehearsalState.EMPTY;
+            error = null;
+            return CompletableFuture.completedFuture(null);
+        }
+        NodeConnection connection = loop.connections().shared(table.active().get(0));
+        if (table.isMoving() || !connection.isReady()) { // a move that adds nodes is about to delete the hash
+            return CompletableFuture.completedFuture(null);
+        }
+        return RehearsalFormat.readFields(connection.client())
+                .thenCompose(stored -> write(connection, RehearsalSettings.of(table.placement()), stored))
+                .handle((done, failure) -> {
+                    error = failure == null
+                            ? null
+                            : NodeClient.CommandFailure.of(failure).error();
+                    return null;
+                });
+    }
+
+    private CompletableFuture<?> write(
+            NodeConnection connection, RehearsalSettings settings, Map<String, String> storedFields) {
+        RehearsalState stored = RehearsalFormat.parse(storedFields);
+        RehearsalState next = known.reconcile(
+                stored,
+                recorder.drain(),
+                settings,
+                connection.runId(),
+                Instant.ofEpochMilli(System.currentTimeMillis()));
+        logRestart(known.period(), stored.period(), next.period());
+        known = next;
+
+        NodeClient client = connection.client();
+        Map<String, String> fields = RehearsalFormat.format(next);
+        Map<String, String> changed = new LinkedHashMap<>(fields);
+        changed.entrySet().removeAll(storedFields.entrySet());
+        List<String> obsolete = storedFields.keySet().stream()
+                .filter(field -> !fields.containsKey(field))
+                .toList();
+        boolean onlyCountsChange =
+                storedFields.keySet().containsAll(changed.keySet()) && !changed.containsKey(RehearsalFormat.PERIOD);
+        CompletableFuture<?> written = changed.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : client.execute(RehearsalFormat.setCommand(changed)).whenComplete((reply, failure) -> {
+                    if (failure != null && !onlyCountsChange) {
+                        // A full server rejects HSET but not HDEL. Without its period, the hash does not look complete.
+                        CompletableFuture<?> unused =
+                                client.execute("HDEL", ReservedKeys.REHEARSAL, RehearsalFormat.PERIOD);
+                    }
+                });
+        return obsolete.isEmpty()
+                ? written
+                : written.thenCompose(unused -> client.execute("HDEL", ReservedKeys.REHEARSAL, obsolete));
+    }
+
+    /** Logs a restart by this router, unless the last one had the same cause. */
+    private static void logRestart(
+            @Nullable CheckedPeriod previous, @Nullable CheckedPeriod stored, @Nullable CheckedPeriod next) {
+        if (next != null
+                && (stored == null || !stored.since().equals(next.since()))
+                && (previous == null || previous.cause() != next.cause())) {
+            next.warning().ifPresent(warning -> LOG.info("rehearsal: {}", warning));
+        }
+    }
+
+    /** Stops the timer, and writes the remaining records. Blocks briefly. Call this before closing the fleet. */
+    @Override
+    public void close() {
+        Future<?> running = timer;
+        timer = null;
+        if (running == null) {
+            return;
+        }
+        running.cancel(false);
+        if (!recorder.isEmpty() && !loop.eventLoop().inEventLoop()) {
+            refresh()
+                    .completeOnTimeout(null, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package dev.clockwise.router.standalone;
+
+import dev.clockwise.Placement;
+import dev.clockwise.ShardPrefix;
+import dev.clockwise.Sharding;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.rehearsal.RedactedKeys;
+import dev.clockwise.router.rehearsal.RehearsalRecord;
+import dev.clockwise.router.rehearsal.RehearsalRecord.Outcome;
+import dev.clockwise.router.rehearsal.RehearsalRecorder;
+import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.MultiKeyRule;
+import dev.clockwise.router.route.RequestKeys;
+import dev.clockwise.router.route.Route;
+import dev.clockwise.router.route.TransactionKind;
+import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Routes to the only node of a fleet, and records the commands that the same placement would refuse or split on several
+ * nodes. Keys that would share a node only by chance count as separate. Not thread-safe.
+ */
+public final class RehearsingPlanner extends StandalonePlanner {
+    private final Placement placement;
+    private final RehearsalRecorder recorder;
+
+    public RehearsingPlanner(
+            FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule, RehearsalRecorder recorder) {
+        super(loop, table, policy, rule);
+        this.placement = table.placement();
+        this.recorder = recorder;
+    }
+
+    @Override
+    protected void requireTogether(CommandSpec spec, Request request, List<Route.To> routes, MultiKeyRule rule) {
+        super.requireTogether(spec, request, routes, rule);
+        if (routes.size() > 1) {
+            check(spec.name(), keys().copyFound(request), Outcome.REFUSED, false);
+        }
+    }
+
+    @Override
+    public void onTransactionEnded(List<byte[]> keys, TransactionKind kind) {
+        if (keys.size() > 1) {
+            check(
+                    kind == TransactionKind.WATCHED ? "watch" : "multi",
+                    keys,
+                    kind == TransactionKind.WATCHED || kind == TransactionKind.ATOMIC ? Outcome.REFUSED : Outcome.SPLIT,
+                    kind == TransactionKind.BATCH);
+        }
+    }
+
+    @Override
+    public void onSingleNodeCommand(CommandSpec spec) {
+        recorder.record(new RehearsalRecord.Id(Outcome.UNSUPPORTED, spec.name(), List.of()), () -> "");
+    }
+
+    @Override
+    protected boolean acceptsPattern(byte[] key, byte[] patternStart) {
+        if (!super.acceptsPattern(key, patternStart)) {
+            String start = new String(patternStart, StandardCharsets.ISO_8859_1);
+            Stream<ShardPrefix> matched =
+                    placement.topology().sharding().map(Sharding::allPrefixes).orElse(List.of()).stream()
+                            .filter(prefix -> prefix.overlaps(patternStart));
+            boolean matchesTagPrefix =
+                    placement.keyHash().tagPrefixes().stream().anyMatch(prefix -> prefix.startsWith(start));
+            List<byte[]> keys = List.of(key, patternStart);
+            record(
+                    Outcome.REFUSED,
+                    "sort",
+                    keys,
+                    matchesTagPrefix ? Stream.empty() : Stream.concat(matched, prefixesOf(keys)),
+                    patternStart);
+        }
+        return true;
+    }
+
+    /**
+     * Records keys that are used together, unless they stay together whichever prefixes are unsharded.
+     *
+     * @param ifSeparate the outcome if the keys do not stay together
+     * @param batch whether it is harmless to split the keys, provided that they have the same prefixes
+     */
+    private void check(String command, List<byte[]> keys, Outcome ifSeparate, boolean batch) {
+        byte[] separate = RequestKeys.findSeparateKey(placement, keys);
+        if (separate != null && !batch) {
+            record(ifSeparate, command, keys, prefixesOf(keys), separate);
+            return;
+        }
+        byte[] first = keys.get(0);
+        if (separate == null && !placement.isSharded(first, 0, first.length)) {
+            return;
+        }
+        List<ShardPrefix> firstPrefixes = placement.shardPrefixesOf(first);
+        for (byte[] key : keys) {
+            if (!firstPrefixes.equals(placement.shardPrefixesOf(key))) {
+                record(separate == null ? Outcome.LINKED : ifSeparate, command, keys, prefixesOf(keys), key);
+                return;
+            }
+        }
+    }
+
+    private Stream<ShardPrefix> prefixesOf(List<byte[]> keys) {
+        return keys.stream().flatMap(key -> placement.shardPrefixesOf(key).stream());
+    }
+
+    /** Records a command. Its example has the first key and {@code other}. */
+    private void record(
+            Outcome outcome, String command, List<byte[]> keys, Stream<ShardPrefix> prefixes, byte[] other) {
+        // A key with a tag prefix is sharded whatever the shard prefixes are.
+        boolean hasTagPrefix = outcome != Outcome.LINKED
+                && keys.stream().anyMatch(key -> placement.keyHash().tagPrefixLength(key, 0, key.length) > 0);
+        recorder.record(
+                new RehearsalRecord.Id(
+                        outcome,
+                        command,
+                        hasTagPrefix ? List.of() : prefixes.distinct().sorted().toList()),
+                () -> Stream.of(keys.get(0), other)
+                        .map(key -> RedactedKeys.redact(placement, key))
+                        .collect(Collectors.joining(" ")));
+    }
+}
