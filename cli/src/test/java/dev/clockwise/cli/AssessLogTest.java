@@ -56,6 +56,7 @@ class AssessLogTest {
             EVAL s 2 a:1 lock:{a:1};@lua PUBLISH news:{a:1} v   | a: app:cache: b:
             RPUSH waiting:{a:1} v                               | app:cache: b:
             GET lock:{a:1};EVAL s 0;@lua KEYS lock:*            | app:cache: b:
+            SORT x GET item:*:{a:1}                             | app:cache: b:
             TYPE a:report:1;TYPE a:report:2;TYPE a:report:3     | a: app:cache: b:
             """)
     void onlySafePrefixesAreProposed(String commands, String prefixes) {
@@ -236,6 +237,14 @@ class AssessLogTest {
     }
 
     @Test
+    void aBatchCountsForTheNamesOfTaggedKeys() {
+        JsonNode report = assess(SAFE + "RENAME b:1 b:2;MULTI;SET a:{b:1} v;SET a:{b:2} v;EXEC");
+
+        assertThat(prefixes(report)).isEqualTo("a: app:cache:");
+        assertThat(report.get("transactions").asString()).isEqualTo("split");
+    }
+
+    @Test
     void msetGetsTheNoteOnAtomicity() {
         assertThat(run(log(SAFE + "MSET a:1 v a:2 v")).text()).contains("MSET writes several keys of a:.");
         assertThat(run(log(SAFE + "MSET a:{1}x v a:{1}y v")).text()).doesNotContain("atomic");
@@ -259,9 +268,11 @@ class AssessLogTest {
             --shard=a:      | LPUSH a:1 v;RENAME b:1 b:2         | 0 | nothing would fail
             --shard=a:      | RENAME a:1 lock:{a:1}              | 0 | nothing would fail
             --shard=a:      | MULTI;SET a:1 v;SET a:2 v;EXEC     | 0 | transactions: split
-            --shard=a:      | MULTI;SET a:1 v;SET b:2 v;EXEC     | 1 | Sharding a: is not safe (transaction)
+            --shard=a:      | MULTI;SET a:1 v;SET b:2 v;EXEC     | 1 | Sharding a: is not known to be safe (transaction)
             --shard=a:      | EVAL s 0;@lua KEYS a*              | 1 | searched on one node
             --shard=a:      | NEW.COMMAND a:1                    | 1 | not fully analyzed
+            --shard=a:      | GET x:{a:1};EVAL s 0;@lua KEYS x:* | 1 | searched on one node
+            --shard=c:      | TYPE c:1                           | 1 | no commands seen
             --shard=^a:     | GET a:1                            | 1 | No sampled key starts with ^a:
             --shard=spring: | GET spring:session:sessions:1      | 1 | keys of Spring Session
             --shard-hex=ff  | GET \\xff1                         | 0 | { hex: ff }

@@ -211,7 +211,7 @@ class AssessServerTest {
                     "for i = 1, 900 do redis.call('set', 'a:' .. i, 1) redis.call('set', 'b:{t}' .. i, 1) end",
                     "0");
         }
-        Path log = Files.writeString(fleet.folder().resolve("log"), "");
+        Path log = Files.writeString(fleet.folder().resolve("log"), AssessLogTest.log("MGET a:1 b:{t}1"));
 
         JsonNode report = CommandRun.expecting(
                         0, "assess --json --shard a: --shard b: --log " + log + " " + address(server))

@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
@@ -207,6 +208,26 @@ class FleetPageTest extends InBrowser {
         await(".rejections code", "--unshard '<i>:' --unshard cart:");
         assertLayout();
         saveScreenshot("unshard");
+    }
+
+    @Test
+    void aFleetWithOneNodeShowsItsRehearsal() throws Exception {
+        Sharding sharding = Sharding.of(List.of(), "a")
+                .withPrefixes(List.of(ShardPrefix.of("<i>:"), ShardPrefix.of("cart:"), ShardPrefix.parseHex("aced")));
+        fleet.writeTopology(Revision.of(TestFleet.ring(fleet.startNodes(1)).withSharding(sharding)));
+        TestClient client = fleet.add(new TestClient(serve("topology: topology.yaml")));
+        open("fleet");
+        await(".rehearsal", "No command would fail");
+
+        client.call("RENAME <i>:1 <i>:2");
+        client.call("SINTER cart:1 cart:2");
+
+        await(".rehearsal code", "--unshard '<i>:' --unshard cart:");
+        assertThat(texts(".rehearsal .key")).containsExactly("<i>:…", "cart:…");
+        assertThat(text(".state h1")).isEqualTo("All is well.");
+        assertThat(text(".sharding")).contains("{ hex: aced }");
+        assertLayout();
+        saveScreenshot("rehearsal");
     }
 
     @Test

@@ -9,7 +9,10 @@ import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,6 +112,8 @@ class RehearsalTest {
                 "SORT x BY y*",
                 "SORT x BY a:*",
                 "SORT a:s# GET y*",
+                "SORT x GET y:*:{a:7}",
+                "SORT x BY y:{b:*}",
                 "MULTI;SET a:# v;EXPIRE a:x# 9;DEL a:y# a:z#;EXEC",
                 "MULTI;INCR x#;INCR y#;EVAL return(1) 0;PUBLISH news v;EXEC",
                 "MULTI;SINTER a:# a:x#;EXEC",
@@ -126,7 +131,8 @@ class RehearsalTest {
                 refused.add(commands);
             }
         }
-        assertThat(refused).hasSize(fields.isEmpty() ? 13 : 12);
+        assertThat(rehearsal().findValues("resolvable")).allMatch(JsonNode::asBoolean);
+        assertThat(refused).hasSize(fields.isEmpty() ? 15 : 14);
     }
 
     @Test
@@ -197,9 +203,46 @@ class RehearsalTest {
         client.call("RENAME a:1 a:2");
         Waits.until(() -> server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("rename"));
 
-        assertThat(operator.run(0, growth() + " --force --shard d: --shard ^e:").text())
+        assertThat(operator.run(1, growth().replace("redis://", "redis://default:hunter@") + " --shard p:/s?q=")
+                        .text())
+                .contains("--shard 'p:/s?q='", "--unshard a:  # add the credentials")
+                .doesNotContain("hunter");
+
+        CommandRun forced = operator.run(0, growth() + " --force --shard d: --shard ^e:");
+
+        assertThat(forced.err())
+                .contains("RENAME a:… a:…", "clockwise move -t " + fleet.topologyFile() + " --unshard a:");
+        assertThat(forced.text())
                 .contains("risk (rehearsal)", "sharding \"^e:\", \"d:\" was not rehearsed")
                 .contains("none of 4 sampled keys starts with { hex: 01 }, \"My App:\", \"^e:\"");
+    }
+
+    @Test
+    @Tag("long")
+    void aCommandDuringThePromptStopsTheMove() throws Exception {
+        TestClient client = startRouter("");
+        InputStream confirmation = new SequenceInputStream(
+                new InputStream() {
+                    @Override
+                    public int read() throws IOException {
+                        client.call("SINTER a:1 a:2");
+                        Waits.until(() ->
+                                server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("sinter"));
+                        return -1;
+                    }
+
+                    @Override
+                    public int read(byte[] bytes, int offset, int length) throws IOException {
+                        return read();
+                    }
+                },
+                new ByteArrayInputStream(new byte[] {'y', '\n'}));
+
+        CommandRun run = CommandRun.typing(
+                confirmation, (growth().replace(" --yes", "") + " -t " + fleet.topologyFile()).split(" ", -1));
+
+        assertThat(run.err()).contains("during the prompt", "SINTER", "nothing was changed");
+        assertThat(operator.revision().topology().nodes()).hasSize(1);
     }
 
     @Test

@@ -127,6 +127,11 @@ public interface Placement {
         return List.of();
     }
 
+    /** Returns the shard prefixes for which {@link #mayShard(byte[])} is true. */
+    default List<ShardPrefix> shardPrefixesUnder(byte[] prefix) {
+        return List.of();
+    }
+
     /**
      * Returns the placement of this topology without its {@link Sharding}. Positions, and the shares of {@link Balance}
      * and {@link Movement} unless they are counted, describe only the sharded keys, and so are the same for both.

@@ -96,7 +96,8 @@ record AssessReport(
                     row.databases().isEmpty()
                             ? "No sampled key starts with " + label(row)
                                     + ": a shard prefix is literal text, without wildcards or escapes; for binary keys, use --shard-hex."
-                            : "Sharding " + label(row) + " is not safe (" + row.reason() + "): " + row.example());
+                            : "Sharding " + label(row) + " is not known to be safe (" + row.reason() + ")"
+                                    + (row.example().isEmpty() ? "." : ": ") + row.example());
         }
         return warnings;
     }

@@ -20,7 +20,6 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.SeenVersions;
-import dev.clockwise.inspect.StoredRehearsal;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.MoveOptions;
@@ -38,6 +37,7 @@ import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Durations;
 import dev.clockwise.topology.text.Formatting;
@@ -243,9 +243,13 @@ public final class MoveCommand implements Callable<Integer> {
                 if (!yes) {
                     PreflightFinding.requireConfirmed(
                             surveyed.findings(), runPreflight(plan, options).findings());
+                    PreflightFinding.requireConfirmed(
+                            preflight.findings(),
+                            RehearsalCheck.of(current, after, options.nodeOptions())
+                                    .findings());
                 }
             }
-            return run(location, source, options, mover -> endRehearsal(plan.run(mover), current.topology()));
+            return run(location, source, options, mover -> endRehearsal(plan.run(mover), current.topology(), location));
         }
     }
 
@@ -295,17 +299,25 @@ public final class MoveCommand implements Callable<Integer> {
                 location,
                 source,
                 options,
-                mover -> endRehearsal(mover.move(lastMove.before(), lastMove.after()), lastMove.before()));
+                mover -> endRehearsal(mover.move(lastMove.before(), lastMove.after()), lastMove.before(), location));
     }
 
-    /** Deletes the records of a rehearsal if the fleet has grown from one node, and returns the outcome. */
-    private MoveOutcome endRehearsal(MoveOutcome outcome, Topology before) {
-        if (outcome.status() == MoveOutcome.Status.MOVED) {
-            try {
-                StoredRehearsal.deleteIfGrown(before, outcome.revision().topology(), credentials::applyTo);
-            } catch (MoveException e) {
-                terminal.warn("the records of the rehearsal were not deleted: " + e.getMessage());
+    /** Ends the rehearsal if the fleet has grown from one node, and returns the outcome. */
+    private MoveOutcome endRehearsal(MoveOutcome outcome, Topology before, TopologyLocation location) {
+        if (outcome.status() != MoveOutcome.Status.MOVED) {
+            return outcome;
+        }
+        try {
+            RehearsalCheck last =
+                    RehearsalCheck.finish(before, outcome.revision().topology(), credentials::applyTo);
+            last.findings().forEach(finding -> terminal.warn(finding.text()));
+            if (!last.prefixesToUnshard().isEmpty()) {
+                terminal.warn("to do so now, run: "
+                        + MoveCommandLine.of(
+                                location, credentials, ShardingFormat.unshardOptions(last.prefixesToUnshard())));
             }
+        } catch (MoveException e) {
+            terminal.warn("the records of the rehearsal were not deleted: " + e.getMessage());
         }
         return outcome;
     }

@@ -22,6 +22,9 @@ record UnshardAdvice(List<ShardPrefix> prefixes, @Nullable String command) {
                 prefixes,
                 acceptsOptions
                         ? TopologyPublisher.commandLineForHistory(spec) + " " + ShardingFormat.unshardOptions(prefixes)
+                                + (TopologyPublisher.hasSecrets(spec)
+                                        ? "  # add the credentials and parameters of the URIs"
+                                        : "")
                         : null);
     }
 

@@ -21,6 +21,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -50,11 +52,35 @@ public final class TopologyPublisher {
 
     /** Returns the current command line, without credentials, for the topology history. */
     public static String commandLineForHistory(CommandSpec spec) {
-        return spec.root().commandLine().getParseResult().originalArgs().stream()
-                .map(TopologyLocation::withoutSecrets)
-                .map(argument -> Formatting.shellQuote(
-                        CREDENTIALS_WITHOUT_SCHEME.matcher(argument).replaceFirst("$1")))
+        return withoutSecrets(originalArguments(spec)).stream()
+                .map(Formatting::shellQuote)
                 .collect(Collectors.joining(" ", "clockwise ", ""));
+    }
+
+    /** Returns whether {@link #commandLineForHistory} omits credentials or parameters. */
+    public static boolean hasSecrets(CommandSpec spec) {
+        return !withoutSecrets(originalArguments(spec)).equals(originalArguments(spec));
+    }
+
+    private static List<String> originalArguments(CommandSpec spec) {
+        return spec.root().commandLine().getParseResult().originalArgs();
+    }
+
+    /** Redacts the arguments, except for shard prefixes, which can look like URIs. */
+    private static List<String> withoutSecrets(List<String> arguments) {
+        List<String> redacted = new ArrayList<>();
+        String previous = "";
+        for (String argument : arguments) {
+            boolean isPrefix = previous.matches("--(un)?shard") || argument.matches("(?s)--(un)?shard=.*");
+            redacted.add(
+                    isPrefix
+                            ? argument
+                            : CREDENTIALS_WITHOUT_SCHEME
+                                    .matcher(TopologyLocation.withoutSecrets(argument))
+                                    .replaceFirst("$1"));
+            previous = argument;
+        }
+        return redacted;
     }
 
     /** Returns the next revision with the target topology, or the current revision if nothing changes. */

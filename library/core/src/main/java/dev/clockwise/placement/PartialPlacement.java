@@ -12,6 +12,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -73,16 +74,19 @@ public final class PartialPlacement implements Placement {
     @Override
     public boolean mayShard(byte[] prefix) {
         String start = new String(prefix, StandardCharsets.ISO_8859_1);
-        return sharding.allPrefixes().stream().anyMatch(listed -> listed.overlaps(prefix))
+        return !shardPrefixesUnder(prefix).isEmpty()
                 || keyHash().tagPrefixes().stream()
-                        .anyMatch(listed -> listed.startsWith(start) || start.startsWith(listed))
-                || (followedTag != null && mayStartShardedTag(followedTag, start));
+                        .anyMatch(listed -> listed.startsWith(start) || start.startsWith(listed));
     }
 
-    private boolean mayStartShardedTag(HashTag tag, String start) {
-        int open = start.indexOf(tag.open());
-        byte[] rest = start.substring(open + 1).getBytes(StandardCharsets.ISO_8859_1);
-        return open >= 0 && sharding.allPrefixes().stream().anyMatch(listed -> listed.overlaps(rest));
+    @Override
+    public List<ShardPrefix> shardPrefixesUnder(byte[] prefix) {
+        int open =
+                followedTag == null ? -1 : new String(prefix, StandardCharsets.ISO_8859_1).indexOf(followedTag.open());
+        byte[] tagStart = Arrays.copyOfRange(prefix, open + 1, prefix.length); // the prefix itself if no tag opens
+        return sharding.allPrefixes().stream()
+                .filter(listed -> listed.overlaps(prefix) || listed.overlaps(tagStart))
+                .toList();
     }
 
     @Override

@@ -44,13 +44,9 @@ public final class StoredRehearsal implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Deletes the records if a move has taken a fleet from one node to several, or into a cluster. */
-    public static void deleteIfGrown(Topology before, Topology after, UnaryOperator<NodeOptions> options) {
-        onlyNodeOf(before).filter(node -> onlyNodeOf(after).isEmpty()).ifPresent(node -> {
-            try (StoredRehearsal rehearsal = new StoredRehearsal(node, options)) {
-                rehearsal.client.call("DEL", ReservedKeys.REHEARSAL);
-            }
-        });
+    /** Returns the node with the records if a move has taken a fleet from one node to several, or into a cluster. */
+    public static Optional<Node> formerNodeOf(Topology before, Topology after) {
+        return onlyNodeOf(before).filter(node -> onlyNodeOf(after).isEmpty());
     }
 
     public RehearsalState read() {
@@ -81,6 +77,10 @@ public final class StoredRehearsal implements AutoCloseable {
         client.await("HSET", client.async().execute(RehearsalFormat.setCommand(RehearsalFormat.format(cleared))));
         client.call("EXEC");
         return records;
+    }
+
+    public void delete() {
+        client.call("DEL", ReservedKeys.REHEARSAL);
     }
 
     @Override

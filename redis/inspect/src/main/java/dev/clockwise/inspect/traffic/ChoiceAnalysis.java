@@ -5,21 +5,31 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.clockwise.Placement;
 import dev.clockwise.ShardPrefix;
 import dev.clockwise.inspect.traffic.Operation.Kind;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Judges a placement that the user has chosen. Its prefixes are safe unless an operation would fail under it, so a
- * list or a prefix without commands is no obstacle. Not thread-safe.
+ * Judges a placement that the user has chosen. A prefix is safe if commands have used it and no operation would
+ * fail, so a list is no obstacle. Not thread-safe.
  */
 public final class ChoiceAnalysis implements ShardingAnalysis {
+    private static final int MAX_SEARCHES = 1_000;
+
     private final Placement placement;
     private final boolean shardsAll;
 
     /** The evidence by prefix. The empty prefix has the unsharded keys, or all keys if there are none. */
     private final Map<String, KeyGroupStats> groups = new LinkedHashMap<>();
+
+    /** For each group, the common start of the keys that are sharded only because they follow its tags. */
+    private final Map<KeyGroupStats, String> followerStarts = new HashMap<>();
+
+    /** The searches by their literal start, each with an example. Beyond the limit, the start is empty. */
+    private final Map<String, String> searches = new HashMap<>();
 
     public ChoiceAnalysis(Placement placement) {
         this.placement = placement;
@@ -41,6 +51,11 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
         List<KeyGroupStats> found = prefixes.isEmpty()
                 ? List.of(groups.computeIfAbsent("", unused -> new KeyGroupStats()))
                 : prefixes.stream().map(this::groupOf).toList();
+        for (ShardPrefix prefix : prefixes) {
+            if (!prefix.isPrefixOf(key.getBytes(ISO_8859_1))) {
+                followerStarts.merge(groupOf(prefix), key, ChoiceAnalysis::commonStart);
+            }
+        }
         KnownLayout.Match layout = KnownLayout.match(key);
         for (KeyGroupStats group : found) {
             group.addDatabase(database);
@@ -49,6 +64,11 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
             }
         }
         return found;
+    }
+
+    private static String commonStart(String first, String second) {
+        int mismatch = Arrays.mismatch(first.toCharArray(), second.toCharArray());
+        return mismatch < 0 ? first : first.substring(0, mismatch);
     }
 
     private boolean hasHashTag(String key) {
@@ -69,6 +89,7 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
     public void add(Operation operation) {
         boolean works = operation.worksUnder(placement);
         boolean batch = !works && operation.kind().isBatch() && hasOnePrefix(operation);
+        boolean splitWrite = operation.isSplitWrite(placement);
         boolean fails = operation.kind() == Kind.PARTIAL || !(works || batch);
         for (String key : operation.keys()) {
             List<KeyGroupStats> found = groupsOf(key, operation.database());
@@ -79,15 +100,19 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
                 }
             }
             if (operation.showsUse()) {
-                found.get(found.size() - 1).addCommand(operation, key, placement);
+                found.get(found.size() - 1).addCommand(operation, key, splitWrite);
             }
         }
-        if (fails && operation.kind() == Kind.PATTERN) {
-            groups.forEach((prefix, group) -> {
-                if (prefix.startsWith(operation.patternStart())) {
-                    group.keepTogether(Kind.PATTERN.obstacle(), () -> operation.example(placement));
-                }
-            });
+        if (operation.kind() == Kind.PATTERN) {
+            String start = operation.patternStart();
+            String example = operation.example(placement);
+            if (fails) {
+                placement.shardPrefixesUnder(start.getBytes(ISO_8859_1)).stream()
+                        .map(this::groupOf)
+                        .forEach(group -> group.keepTogether(Kind.PATTERN.obstacle(), () -> example));
+            } else if (!placement.mayShard(start.getBytes(ISO_8859_1))) {
+                searches.putIfAbsent(searches.size() < MAX_SEARCHES ? start : "", example);
+            }
         }
     }
 
@@ -101,6 +126,11 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
 
     @Override
     public List<PrefixRow> rows(Optional<String> missedKeysReason) {
+        followerStarts.forEach((group, followers) -> searches.forEach((start, example) -> {
+            if (start.startsWith(followers) || followers.startsWith(start)) {
+                group.keepTogether(Kind.PATTERN.obstacle(), () -> example);
+            }
+        }));
         return groups.entrySet().stream()
                 .filter(group ->
                         isChosen(group.getKey()) || !group.getValue().databases.isEmpty())
@@ -124,6 +154,6 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
         }
         String reason =
                 group.commands == 0 ? "no commands seen" : group.hasBatches ? "plain batches" : "nothing would fail";
-        return PrefixRow.of(prefix, group, group.obstacle == null, reason);
+        return PrefixRow.of(prefix, group, group.obstacle == null && group.commands > 0, reason);
     }
 }

@@ -1,8 +1,6 @@
 package dev.clockwise.inspect.traffic;
 
-import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.wire.command.DataType;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,10 +37,9 @@ final class KeyGroupStats {
     }
 
     /** Counts a command for one of its keys. */
-    void addCommand(Operation operation, String key, Placement placement) {
+    void addCommand(Operation operation, String key, boolean splitWrite) {
         databasesWithCommands.set(Math.min(operation.database(), Topology.MAX_DATABASES));
-        hasCollectionCommands |= operation.type() != DataType.PLAIN;
-        hasSplitWrites = hasSplitWrites || operation.isSplitWrite(placement);
+        hasSplitWrites |= splitWrite;
         commands += 1.0 / operation.keys().size();
         example = example.isEmpty() ? operation.example(key) : example;
     }

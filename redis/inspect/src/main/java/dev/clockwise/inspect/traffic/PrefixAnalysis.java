@@ -61,9 +61,16 @@ public final class PrefixAnalysis implements ShardingAnalysis {
         return group;
     }
 
+    /** Returns the evidence of the groups by which a key could be sharded: that of its name, and that of its tag. */
+    private List<KeyGroupStats> evidenceOf(String key) {
+        String tag = tagOf(key);
+        return tag.length() == key.length()
+                ? List.of(root.locate(key).own)
+                : List.of(root.locate(key).own, root.locate(tag).own);
+    }
+
     private void keepTogether(String key, String reason, Supplier<String> example) {
-        root.locate(key).own.keepTogether(reason, example);
-        root.locate(tagOf(key)).own.keepTogether(reason, example);
+        evidenceOf(key).forEach(evidence -> evidence.keepTogether(reason, example));
     }
 
     @Override
@@ -71,11 +78,17 @@ public final class PrefixAnalysis implements ShardingAnalysis {
         String key = new String(name, ISO_8859_1);
         KeyGroupStats evidence = addToGroup(key, database).own;
         evidence.bytes += bytes;
-        addType(evidence, key, DataType.ofKey(type), () -> KeyNames.redact(key));
+        addType(evidence, key, DataType.ofKey(type), false, () -> KeyNames.redact(key));
     }
 
-    private void addType(KeyGroupStats evidence, String key, DataType type, Supplier<String> example) {
-        evidence.hasCollections |= type != DataType.PLAIN;
+    /** Adds the type of a stored key, or of a command's key, to its group and to the group of its name. */
+    private void addType(KeyGroupStats group, String key, DataType type, boolean inCommand, Supplier<String> example) {
+        if (type != DataType.PLAIN) {
+            for (KeyGroupStats evidence : List.of(group, root.locate(key).own)) {
+                evidence.hasCollections = true;
+                evidence.hasCollectionCommands |= inCommand;
+            }
+        }
         if (type == DataType.QUEUE) {
             keepTogether(key, "list or stream", example);
         }
@@ -87,6 +100,7 @@ public final class PrefixAnalysis implements ShardingAnalysis {
         boolean together = operation.worksUnder(fullySharded);
         boolean batch = !together && kind.isBatch();
         boolean unsafe = kind == Kind.BLOCKING || kind == Kind.PATTERN || kind == Kind.PARTIAL || !(together || batch);
+        boolean splitWrite = operation.isSplitWrite(fullySharded);
         String firstKey = operation.keys().get(0);
         PrefixTree first = null;
         for (String key : operation.keys()) {
@@ -98,16 +112,18 @@ public final class PrefixAnalysis implements ShardingAnalysis {
                 keepTogether(key, kind.obstacle(), example);
             } else if (batch) {
                 links.addBatch(first, group, example);
-                evidence.hasBatches = true;
-                if (kind == Kind.BATCH && evidence.untypedBatch == null) {
-                    evidence.untypedBatch = example.get();
+                for (KeyGroupStats affected : evidenceOf(key)) {
+                    affected.hasBatches = true;
+                    if (kind == Kind.BATCH && affected.untypedBatch == null) {
+                        affected.untypedBatch = example.get();
+                    }
                 }
             } else if (kind != Kind.SPLIT && !key.equals(firstKey)) {
                 links.addTagged(root.locate(firstKey), root.locate(key), root.find(tagOf(key)), example);
             }
             if (operation.showsUse()) {
-                evidence.addCommand(operation, key, fullySharded);
-                addType(evidence, key, operation.type(), example);
+                evidence.addCommand(operation, key, splitWrite);
+                addType(evidence, key, operation.type(), true, example);
             }
         }
         if (kind == Kind.PATTERN) {

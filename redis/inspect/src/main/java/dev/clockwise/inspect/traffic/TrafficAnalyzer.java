@@ -43,7 +43,7 @@ public final class TrafficAnalyzer {
     private final Consumer<Operation> sink;
     private final Transactions transactions;
     private final RouterRequirements requirements = new RouterRequirements();
-    private final KeyPositions positions = new KeyPositions((key, patternPrefix) -> true);
+    private final KeyPositions positions = new KeyPositions((key, pattern) -> true);
 
     /** The last line from a client. The commands of a script follow the line of its caller. */
     private @Nullable MonitorLine caller;
@@ -220,6 +220,9 @@ public final class TrafficAnalyzer {
             for (String pattern : patterns(name, line)) {
                 List<String> related = new ArrayList<>(keys);
                 related.add(scriptKeys.isEmpty() ? "" : scriptKeys.get(0));
+                if (pattern.indexOf('{') >= 0) {
+                    related.add(pattern); // for its hash tag
+                }
                 related.add(pattern.split("[*?\\[\\\\]", 2)[0]);
                 emit(Kind.PATTERN, name, DataType.PLAIN, related);
             }

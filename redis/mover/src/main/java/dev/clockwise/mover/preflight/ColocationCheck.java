@@ -2,6 +2,7 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
@@ -10,6 +11,7 @@ import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Finds changes that could make working multi-key commands fail with CROSSNODE. */
 public final class ColocationCheck {
@@ -77,7 +79,11 @@ public final class ColocationCheck {
                         .map(sharding -> sharding.withUnshardedNode(""))
                         .equals(after.sharding().map(sharding -> sharding.withUnshardedNode("")))
                 || !oldHash.tagPrefixes().equals(newHash.tagPrefixes())
-                || (oldHash.tag() != null && !oldHash.tag().equals(newHash.tag()));
+                || (!Objects.equals(oldHash.tag(), newHash.tag())
+                        && (oldHash.tag() != null
+                                || after.sharding()
+                                        .filter(Sharding::followsTags)
+                                        .isPresent()));
     }
 
     private static PositionHash keyHash(Topology topology) {

@@ -72,6 +72,28 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
         }
     }
 
+    /**
+     * Deletes the records after a move from one node to several. Returns the commands that fail now, because they were
+     * recorded during the move or accepted by force.
+     *
+     * @throws MoveException if the server fails
+     */
+    public static RehearsalCheck finish(Topology before, Topology after, UnaryOperator<NodeOptions> options) {
+        Node node = StoredRehearsal.formerNodeOf(before, after).orElse(null);
+        if (node == null) {
+            return NONE;
+        }
+        try (StoredRehearsal stored = new StoredRehearsal(node, options)) {
+            RehearsalState state = stored.read();
+            stored.delete();
+            if (ClusterReference.isCluster(after)) {
+                return NONE;
+            }
+            RehearsalForecast forecast = RehearsalForecast.of(state, RecentPlacements.of(after));
+            return new RehearsalCheck(checkFailures(forecast), forecast.prefixesToUnshard());
+        }
+    }
+
     private static List<PreflightFinding> checkFailures(RehearsalForecast forecast) {
         List<RehearsalRecord> resolvable = new ArrayList<>(forecast.failures());
         resolvable.removeAll(forecast.unresolved());
@@ -113,7 +135,11 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
                 .map(RehearsalCheck::notRehearsed)
                 .ifPresent(findings::add);
         try {
-            List<String> older = stored.routers().stream()
+            List<Presence> routers = stored.routers();
+            if (routers.isEmpty()) {
+                findings.add(notRehearsed("no router is connected, and only routers check traffic"));
+            }
+            List<String> older = routers.stream()
                     .map(Presence::router)
                     .filter(router -> !Feature.isRehearsingRelease(router))
                     .distinct()

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** Shortens keys to the part that names their group. The rest can be a secret, such as a session id. */
 public final class RedactedKeys {
     /** A word that ends with a colon or a slash, or else at most three characters. */
-    private static final Pattern NAMESPACE = Pattern.compile("[:{]?[A-Za-z_.-]{1,32}[:/]|[!-~]{0,3}");
+    private static final Pattern NAMESPACE = Pattern.compile("[:{]?[A-Za-z_]{1,24}[:/]|[!-~]{0,3}");
 
     private RedactedKeys() {}
 

@@ -40,8 +40,8 @@ public record RehearsalRecord(Id id, long count, Instant last, String example) {
         return new RehearsalRecord(id, count + later.count, later.last, example);
     }
 
-    /** Returns the more recent of two copies of a record. */
-    static RehearsalRecord newer(RehearsalRecord first, RehearsalRecord second) {
+    /** Returns the copy of a record that has counted more calls. */
+    static RehearsalRecord max(RehearsalRecord first, RehearsalRecord second) {
         return second.count > first.count ? second : first;
     }
 

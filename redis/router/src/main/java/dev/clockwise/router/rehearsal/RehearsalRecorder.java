@@ -10,8 +10,10 @@ import java.util.function.Supplier;
 
 /** Collects a router's records until the {@link RehearsalWriter} takes them. Thread-safe. */
 public final class RehearsalRecorder {
-    private final Map<Id, RehearsalRecord> pending = new LinkedHashMap<>();
+    private final Map<Key, RehearsalRecord> pending = new LinkedHashMap<>();
     private boolean overflow;
+
+    private record Key(String settingsDigest, Id id) {}
 
     /**
      * The records since the last {@link #drain}.
@@ -26,13 +28,14 @@ public final class RehearsalRecorder {
     }
 
     /** Counts one call. The example must not contain values or whole keys. */
-    public synchronized void record(Id id, Supplier<String> example) {
-        RehearsalRecord old = pending.get(id);
+    public synchronized void record(RehearsalSettings settings, Id id, Supplier<String> example) {
+        Key key = new Key(settings.digest(), id);
+        RehearsalRecord old = pending.get(key);
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         if (old != null) {
-            pending.put(id, new RehearsalRecord(id, old.count() + 1, now, old.example()));
+            pending.put(key, new RehearsalRecord(id, old.count() + 1, now, old.example()));
         } else if (pending.size() < RehearsalState.MAX_RECORDS) {
-            pending.put(id, new RehearsalRecord(id, 1, now, example.get()));
+            pending.put(key, new RehearsalRecord(id, 1, now, example.get()));
         } else {
             overflow = true;
         }
@@ -42,10 +45,19 @@ public final class RehearsalRecorder {
         return pending.isEmpty();
     }
 
-    synchronized Batch drain() {
-        Batch batch = new Batch(List.copyOf(pending.values()), overflow);
+    /** Removes all records, and returns those that hold under the given settings. */
+    synchronized Batch drain(RehearsalSettings settings) {
+        List<RehearsalRecord> current = pending.entrySet().stream()
+                .filter(entry -> entry.getKey().settingsDigest.equals(settings.digest()))
+                .map(Map.Entry::getValue)
+                .toList();
+        Batch batch = new Batch(current, overflow);
+        clear();
+        return batch;
+    }
+
+    synchronized void clear() {
         pending.clear();
         overflow = false;
-        return batch;
     }
 }

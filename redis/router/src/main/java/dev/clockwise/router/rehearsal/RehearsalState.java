@@ -46,7 +46,7 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
         stored.recordsFor(settings).forEach(record -> merged.put(record.id(), record));
         boolean lost = !remembered.stream().map(RehearsalRecord::id).allMatch(merged::containsKey);
         boolean overflow = observed.overflow();
-        overflow |= !mergeAll(merged, remembered, RehearsalRecord::newer);
+        overflow |= !mergeAll(merged, remembered, RehearsalRecord::max);
         overflow |= !mergeAll(merged, observed.records(), RehearsalRecord::plus);
 
         CheckedPeriod current = stored.period;
@@ -72,14 +72,17 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
         return stored.clearToken.isEmpty() ? clearToken : stored.clearToken;
     }
 
-    /** Adds as many records as fit, and returns whether all did. */
+    /** Adds as many records as fit, and returns whether all did. A failure displaces a link. */
     private static boolean mergeAll(
             Map<Id, RehearsalRecord> target, List<RehearsalRecord> added, BinaryOperator<RehearsalRecord> combine) {
         boolean complete = true;
         for (RehearsalRecord record : added) {
-            if (target.size() < MAX_RECORDS || target.containsKey(record.id())) {
-                target.merge(record.id(), record, combine);
-            } else {
+            target.merge(record.id(), record, combine);
+            if (target.size() > MAX_RECORDS) {
+                target.remove(target.keySet().stream()
+                        .filter(id -> id.outcome() == RehearsalRecord.Outcome.LINKED)
+                        .reduce((earlier, later) -> later)
+                        .orElse(record.id()));
                 complete = false;
             }
         }

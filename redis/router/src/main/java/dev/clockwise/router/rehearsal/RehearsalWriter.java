@@ -87,17 +87,17 @@ public final class RehearsalWriter implements AutoCloseable {
         idleIntervals = 0;
         RoutingTable table = loop.table();
         if (!RehearsalRecorder.isRehearsing(table) || loop.isClosed()) {
-            RehearsalRecorder.Batch unused = recorder.drain();
+            recorder.clear();
             known = RehearsalState.EMPTY;
             error = null;
             return CompletableFuture.completedFuture(null);
         }
         NodeConnection connection = loop.connections().shared(table.active().get(0));
-        if (table.isMoving() || !connection.isReady()) { // a move that adds nodes is about to delete the hash
+        if (!mayWrite(table) || !connection.isReady()) {
             return CompletableFuture.completedFuture(null);
         }
         return RehearsalFormat.readFields(connection.client())
-                .thenCompose(stored -> write(connection, RehearsalSettings.of(table.placement()), stored))
+                .thenCompose(stored -> write(connection, stored))
                 .handle((done, failure) -> {
                     error = failure == null
                             ? null
@@ -106,12 +106,21 @@ public final class RehearsalWriter implements AutoCloseable {
                 });
     }
 
-    private CompletableFuture<?> write(
-            NodeConnection connection, RehearsalSettings settings, Map<String, String> storedFields) {
+    /** Returns false from the cutover of a move on, because a move that adds nodes then deletes the hash. */
+    private static boolean mayWrite(RoutingTable table) {
+        return RehearsalRecorder.isRehearsing(table) && !table.isSwitching();
+    }
+
+    private CompletableFuture<?> write(NodeConnection connection, Map<String, String> storedFields) {
+        RoutingTable table = loop.table();
+        if (!mayWrite(table) || !table.isActive(connection.node())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        RehearsalSettings settings = RehearsalSettings.of(table.placement());
         RehearsalState stored = RehearsalFormat.parse(storedFields);
         RehearsalState next = known.reconcile(
                 stored,
-                recorder.drain(),
+                recorder.drain(settings),
                 settings,
                 connection.runId(),
                 Instant.ofEpochMilli(System.currentTimeMillis()));

@@ -1,6 +1,7 @@
 package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Remedy;
@@ -283,9 +284,16 @@ public class RoutePlanner {
     }
 
     /** Returns whether SORT may use a pattern: its key and all keys that the pattern refers to are unsharded. */
-    protected boolean acceptsPattern(byte[] key, byte[] patternStart) {
-        return !table.placement().isSharded(key, 0, key.length)
-                && !table.placement().mayShard(patternStart);
+    protected boolean acceptsPattern(byte[] key, byte[] pattern) {
+        Placement placement = table.placement();
+        return !placement.isSharded(key, 0, key.length)
+                && !placement.isSharded(pattern, 0, pattern.length) // by a hash tag after the wildcard
+                && !placement.mayShard(literalStart(pattern));
+    }
+
+    /** Returns the part of a SORT pattern that precedes its wildcard. */
+    protected static byte[] literalStart(byte[] pattern) {
+        return Arrays.copyOf(pattern, new String(pattern, StandardCharsets.ISO_8859_1).indexOf('*'));
     }
 
     /** Called with the keys and channels of each transaction that is sent or discarded, and of each watch that is canceled. */

@@ -2,13 +2,13 @@ package dev.clockwise.router.standalone;
 
 import dev.clockwise.Placement;
 import dev.clockwise.ShardPrefix;
-import dev.clockwise.Sharding;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.rehearsal.RedactedKeys;
 import dev.clockwise.router.rehearsal.RehearsalRecord;
 import dev.clockwise.router.rehearsal.RehearsalRecord.Outcome;
 import dev.clockwise.router.rehearsal.RehearsalRecorder;
+import dev.clockwise.router.rehearsal.RehearsalSettings;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.router.route.RequestKeys;
@@ -27,12 +27,14 @@ import java.util.stream.Stream;
  */
 public final class RehearsingPlanner extends StandalonePlanner {
     private final Placement placement;
+    private final RehearsalSettings settings;
     private final RehearsalRecorder recorder;
 
     public RehearsingPlanner(
             FleetLoop loop, RoutingTable table, KeyPolicy policy, MultiKeyRule rule, RehearsalRecorder recorder) {
         super(loop, table, policy, rule);
         this.placement = table.placement();
+        this.settings = RehearsalSettings.of(placement);
         this.recorder = recorder;
     }
 
@@ -57,25 +59,20 @@ public final class RehearsingPlanner extends StandalonePlanner {
 
     @Override
     public void onSingleNodeCommand(CommandSpec spec) {
-        recorder.record(new RehearsalRecord.Id(Outcome.UNSUPPORTED, spec.name(), List.of()), () -> "");
+        recorder.record(settings, new RehearsalRecord.Id(Outcome.UNSUPPORTED, spec.name(), List.of()), () -> "");
     }
 
     @Override
-    protected boolean acceptsPattern(byte[] key, byte[] patternStart) {
-        if (!super.acceptsPattern(key, patternStart)) {
-            String start = new String(patternStart, StandardCharsets.ISO_8859_1);
-            Stream<ShardPrefix> matched =
-                    placement.topology().sharding().map(Sharding::allPrefixes).orElse(List.of()).stream()
-                            .filter(prefix -> prefix.overlaps(patternStart));
-            boolean matchesTagPrefix =
-                    placement.keyHash().tagPrefixes().stream().anyMatch(prefix -> prefix.startsWith(start));
-            List<byte[]> keys = List.of(key, patternStart);
-            record(
-                    Outcome.REFUSED,
-                    "sort",
-                    keys,
-                    matchesTagPrefix ? Stream.empty() : Stream.concat(matched, prefixesOf(keys)),
-                    patternStart);
+    protected boolean acceptsPattern(byte[] key, byte[] pattern) {
+        if (!super.acceptsPattern(key, pattern)) {
+            byte[] start = literalStart(pattern);
+            String text = new String(start, StandardCharsets.ISO_8859_1);
+            List<byte[]> keys = List.of(key, pattern);
+            Stream<ShardPrefix> prefixes =
+                    placement.keyHash().tagPrefixes().stream().anyMatch(prefix -> prefix.startsWith(text))
+                            ? Stream.empty()
+                            : Stream.concat(placement.shardPrefixesUnder(start).stream(), prefixesOf(keys));
+            record(Outcome.REFUSED, "sort", keys, prefixes, pattern);
         }
         return true;
     }
@@ -116,6 +113,7 @@ public final class RehearsingPlanner extends StandalonePlanner {
         boolean hasTagPrefix = outcome != Outcome.LINKED
                 && keys.stream().anyMatch(key -> placement.keyHash().tagPrefixLength(key, 0, key.length) > 0);
         recorder.record(
+                settings,
                 new RehearsalRecord.Id(
                         outcome,
                         command,

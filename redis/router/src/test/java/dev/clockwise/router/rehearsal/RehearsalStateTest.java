@@ -105,18 +105,34 @@ class RehearsalStateTest {
     void overflowRestartsThePeriod() {
         Router router = new Router();
         RehearsalRecord[] all = IntStream.range(0, RehearsalState.MAX_RECORDS)
-                .mapToObj(i -> record(Outcome.REFUSED, "command" + i, "a:"))
+                .mapToObj(i -> record(Outcome.LINKED, "command" + i, "a:"))
                 .toArray(RehearsalRecord[]::new);
 
         assertThat(router.sync(ABC, all).warning()).isEmpty();
         assertThat(router.sync(ABC, all[0]).warning()).isEmpty();
         assertRestart(router.sync(ABC, RENAME), Cause.OVERFLOW);
-        assertThat(stored().records()).hasSize(RehearsalState.MAX_RECORDS);
+        assertThat(stored().records()).hasSize(RehearsalState.MAX_RECORDS).containsValue(RENAME);
 
+        RehearsalSettings settings = RehearsalSettings.of(ABC);
         RehearsalRecorder recorder = new RehearsalRecorder();
-        Stream.concat(Stream.of(all), Stream.of(RENAME)).forEach(each -> recorder.record(each.id(), each::example));
-        assertThat(recorder.drain().overflow()).isTrue();
-        assertThat(recorder.drain().overflow()).isFalse();
+        Stream.concat(Stream.of(all), Stream.of(RENAME))
+                .forEach(each -> recorder.record(settings, each.id(), each::example));
+        assertThat(recorder.drain(settings).overflow()).isTrue();
+        assertThat(recorder.drain(settings).overflow()).isFalse();
+    }
+
+    @Test
+    void pendingRecordsOfOtherSettingsAreDropped() {
+        RehearsalRecorder recorder = new RehearsalRecorder();
+        recorder.record(
+                RehearsalSettings.of(placement("salt: all")),
+                record(Outcome.REFUSED, "eval").id(),
+                () -> "");
+        recorder.record(RehearsalSettings.of(ABC), RENAME.id(), () -> "");
+
+        assertThat(recorder.drain(RehearsalSettings.of(ABC)).records())
+                .map(RehearsalRecord::id)
+                .containsExactly(RENAME.id());
     }
 
     @Test

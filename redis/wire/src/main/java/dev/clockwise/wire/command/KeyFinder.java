@@ -1,8 +1,8 @@
 package dev.clockwise.wire.command;
 
 import dev.clockwise.wire.resp.Request;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Strategies for finding the keys in a request. Most commands use the key specs that Redis reports. Some specs miss
@@ -30,12 +30,10 @@ enum KeyFinder {
                 if (request.argumentEquals(i, "limit")) {
                     i += 2;
                 } else if (i < last && (request.argumentEquals(i, "by") || request.argumentEquals(i, "get"))) {
-                    String pattern = request.argument(++i).toString(StandardCharsets.ISO_8859_1);
-                    int wildcard = pattern.indexOf('*');
-                    if (wildcard >= 0
+                    ByteBuf pattern = request.argument(++i);
+                    if (pattern.bytesBefore((byte) '*') >= 0
                             && !positions.acceptsPattern(
-                                    ByteBufUtil.getBytes(request.argument(1)),
-                                    pattern.substring(0, wildcard).getBytes(StandardCharsets.ISO_8859_1))) {
+                                    ByteBufUtil.getBytes(request.argument(1)), ByteBufUtil.getBytes(pattern))) {
                         positions.refuse(new Refusal(
                                 command.name() + " with a BY or GET pattern",
                                 "the keys that the pattern refers to may be on other nodes",

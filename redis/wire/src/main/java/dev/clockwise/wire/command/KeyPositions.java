@@ -25,13 +25,13 @@ public final class KeyPositions {
         this((key, patternPrefix) -> false);
     }
 
-    /** Creates a list that accepts a SORT pattern if its key, and the text before its {@code *}, pass the test. */
+    /** Creates a list that accepts a SORT pattern if its key and the pattern pass the test. */
     public KeyPositions(BiPredicate<byte[], byte[]> acceptsPattern) {
         this.acceptsPattern = acceptsPattern;
     }
 
-    boolean acceptsPattern(byte[] key, byte[] patternPrefix) {
-        return acceptsPattern.test(key, patternPrefix);
+    boolean acceptsPattern(byte[] key, byte[] pattern) {
+        return acceptsPattern.test(key, pattern);
     }
 
     /** Returns the number of keys. */
