@@ -273,7 +273,7 @@ class AssessLogTest {
             --shard=a:      | NEW.COMMAND a:1                    | 1 | not fully analyzed
             --shard=a:      | GET x:{a:1};EVAL s 0;@lua KEYS x:* | 1 | searched on one node
             --shard=c:      | TYPE c:1                           | 1 | no commands seen
-            --shard=^a:     | GET a:1                            | 1 | No sampled key starts with ^a:
+            --shard=^a:     | GET a:1                            | 1 | No sampled key starts with "^a:"
             --shard=spring: | GET spring:session:sessions:1      | 1 | keys of Spring Session
             --shard-hex=ff  | GET \\xff1                         | 0 | { hex: ff }
             --shard-all     | RENAME a:{1} b:{1}                 | 0 | (all keys)

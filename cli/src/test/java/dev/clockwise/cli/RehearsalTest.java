@@ -165,7 +165,7 @@ class RehearsalTest {
                         0, "status --admin " + router.admin().url())
                 .text();
         assertThat(status)
-                .contains("HEALTHY", "rehearsal: traffic checked since 20", "EVAL", " a:… ", "0x01… My App:…")
+                .contains("HEALTHY", "rehearsal: traffic checked since 20", "EVAL", " a:… ", "{ hex: 01 }… My App:…")
                 .doesNotContain("hunter", "qwe", "4f9");
         assertThat(server.call("HGETALL " + ReservedKeys.REHEARSAL)).doesNotContain("hunter", "qwe", "4f9");
         assertThat(client.call("KEYS *") + client.call("DBSIZE")).isEqualTo("*0\r\n:0\r\n");

@@ -79,7 +79,18 @@ class ShardPrefixesCommandTest {
                         + "\"followTags\":true,\"unshardedNode\":\"b\"}");
         assertThat(operator.run(2, "plan --shard-hex 0xac").err())
                 .hasLineCount(1)
-                .contains("two digits for each byte");
+                .contains("without 0x");
+    }
+
+    @Test
+    void diffFindsKeysThatOnlyFollowTagsShards() throws IOException {
+        write("tag: '{}', shardPrefixes: ['cart:', 'lock:', z, '{'], unshardedNode: b");
+        Path draft = fleet.folder().resolve("next.json");
+        operator.run(1, "plan --follow-tags --save " + draft);
+
+        assertThat(CommandRun.expecting(1, "diff " + fleet.topologyFile() + " " + draft)
+                        .text())
+                .contains("followTags");
     }
 
     @Test

@@ -61,8 +61,9 @@ public final class ShardPrefix implements Comparable<ShardPrefix> {
      */
     public static ShardPrefix parseHex(String digits) {
         if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
-            throw new IllegalArgumentException("a hexadecimal shard prefix must have two digits for each byte (was "
-                    + Node.quoted(digits) + "): write it like aced0005");
+            throw new IllegalArgumentException(
+                    "a hexadecimal shard prefix must be pairs of digits, without 0x or spaces (was "
+                            + Node.quoted(digits) + "): write it like aced0005");
         }
         return of(HexFormat.of().parseHex(digits));
     }

@@ -10,6 +10,7 @@ import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.PrefixRow;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
@@ -94,7 +95,10 @@ record AssessReport(
         for (PrefixRow row : rejectedChoices()) {
             warnings.add(
                     row.databases().isEmpty()
-                            ? "No sampled key starts with " + label(row)
+                            ? "No sampled key starts with "
+                                    + row.shardPrefix()
+                                            .map(ShardingFormat::quoted)
+                                            .orElse("anything")
                                     + ": a shard prefix is literal text, without wildcards or escapes; for binary keys, use --shard-hex."
                             : "Sharding " + label(row) + " is not known to be safe (" + row.reason() + ")"
                                     + (row.example().isEmpty() ? "." : ": ") + row.example());
@@ -108,7 +112,9 @@ record AssessReport(
         if (coverage != null && coverage.isCutShort()) {
             notes.add(describeGaps(coverage));
         }
-        if (keyCommands() == 0 && (coverage == null || !coverage.isCutShort())) {
+        if (coverage == null && traffic.commands() == 0) {
+            notes.add("The log is empty, so nothing was checked: record it with redis-cli monitor > FILE.");
+        } else if (keyCommands() == 0 && (coverage == null || !coverage.isCutShort())) {
             notes.add("No command used a key, so " + (choice == null ? "all keys stay together" : "nothing was checked")
                     + ": assess again while the applications are busy.");
         } else if (choice == null && safeRows().findAny().isEmpty()) {
@@ -120,6 +126,11 @@ record AssessReport(
         if (traffic.invalidLines() > 0) {
             notes.add("The log has " + Formatting.plural(traffic.invalidLines(), "line")
                     + " with a truncated command or other text: record whole lines, with redis-cli monitor > FILE.");
+        }
+        if (rows.stream().anyMatch(PrefixRow::isOverLimit)) {
+            notes.add(
+                    "Some safe prefixes do not fit, and their parents cover idle or unsafe keys: assess for longer, or"
+                            + " judge shorter prefixes with --shard PREFIX.");
         }
         if (traffic.endsAbruptly()) {
             notes.add("The compressed log is incomplete, and was read up to its end.");

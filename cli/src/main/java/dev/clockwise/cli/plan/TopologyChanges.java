@@ -11,6 +11,7 @@ import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.JumpRule;
 import dev.clockwise.placement.NativeRule;
 import dev.clockwise.router.resharding.ClusterReference;
+import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.json.RedactedAddress;
 import dev.clockwise.topology.text.Formatting;
@@ -69,7 +70,10 @@ final class TopologyChanges {
         if (before.databases() != after.databases()) {
             changes.add(new Change(null, "databases", "" + before.databases(), "" + after.databases()));
         }
-        Function<Sharding, String> prefixes = sharding -> sharding.allPrefixes().toString();
+        Function<Sharding, String> prefixes = sharding -> sharding.allPrefixes().stream()
+                .map(prefix -> prefix.isPlainAscii() ? prefix.toString() : ShardingFormat.quoted(prefix))
+                .toList()
+                .toString();
         addIfChanged(
                 changes,
                 null,

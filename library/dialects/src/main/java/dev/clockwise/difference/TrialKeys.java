@@ -38,6 +38,15 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
                         .toList());
     }
 
+    /** Returns a letter or sign that no shard prefix starts with. There are more of them than a topology has prefixes. */
+    private static String unshardedStart(Sharding sharding) {
+        return IntStream.iterate('z', c -> c > ' ', c -> c - 1)
+                .filter(c -> sharding.allPrefixes().stream().noneMatch(prefix -> prefix.bytes()[0] == c))
+                .mapToObj(Character::toString)
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns keys that have a shard prefix and a number between two ASCII texts. */
     private static TrialKeys around(String start, ShardPrefix prefix, String end) {
         String head = start + new String(prefix.bytes(), StandardCharsets.ISO_8859_1);
@@ -71,7 +80,7 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
                 }
                 HashTag tag = side.keyHash().tag();
                 if (tag != null && sharding != null && sharding.followsTags()) {
-                    samples.add(around("lock:" + tag.open(), prefix, "" + tag.close()));
+                    samples.add(around(unshardedStart(sharding) + tag.open(), prefix, "" + tag.close()));
                 }
             }
         }

@@ -3,6 +3,7 @@ package dev.clockwise.inspect.traffic;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.clockwise.ShardPrefix;
+import dev.clockwise.Sharding;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,8 @@ public record PrefixRow(
         boolean splitWrites,
         String reason,
         String example) {
+    static final String OVER_LIMIT = "over " + Sharding.MAX_PREFIXES + " prefixes";
+
     static final Comparator<PrefixRow> LARGEST_FIRST = Comparator.comparingDouble(PrefixRow::bytes)
             .thenComparingDouble(PrefixRow::commands)
             .reversed();
@@ -46,6 +49,11 @@ public record PrefixRow(
     /** Returns the prefix, unless it is empty. */
     public Optional<ShardPrefix> shardPrefix() {
         return prefix.isEmpty() ? Optional.empty() : Optional.of(ShardPrefix.of(prefix.getBytes(ISO_8859_1)));
+    }
+
+    /** Returns whether the prefix is safe, but the topology has no room for it. */
+    public boolean isOverLimit() {
+        return reason.equals(OVER_LIMIT);
     }
 
     /** Returns whether the prefix matches only Java-serialized strings of one length. */

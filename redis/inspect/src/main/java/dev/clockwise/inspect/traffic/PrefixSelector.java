@@ -45,8 +45,7 @@ final class PrefixSelector {
             } else if (!mergeSiblings(sharded)) {
                 sharded.stream()
                         .skip(Sharding.MAX_PREFIXES)
-                        .forEach(prefix ->
-                                root.keepAllTogether(prefix, "over " + Sharding.MAX_PREFIXES + " prefixes", ""));
+                        .forEach(prefix -> root.keepAllTogether(prefix, PrefixRow.OVER_LIMIT, ""));
             }
         }
     }

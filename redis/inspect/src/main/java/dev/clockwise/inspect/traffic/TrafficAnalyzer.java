@@ -37,7 +37,6 @@ public final class TrafficAnalyzer {
     private static final String INTERNAL_PREFIX = "clockwise:";
 
     private static final String UNKNOWN_COMMAND = "a command is unknown or has over 100,000 arguments";
-    private static final String TRUNCATED_COMMAND = "a line was cut off, and may lack keys";
 
     private final CommandTable table;
     private final Consumer<Operation> sink;
@@ -136,7 +135,7 @@ public final class TrafficAnalyzer {
         if (spec == null
                 || (lastKey == 0 && spec.kind() != CommandKind.KEYLESS)
                 || line.words().size() <= lastKey) {
-            missedKeysReason = TRUNCATED_COMMAND;
+            missedKeysReason = describeTruncation(line);
             return;
         }
         List<byte[]> words = new ArrayList<>(line.words());
@@ -144,6 +143,11 @@ public final class TrafficAnalyzer {
             words.add(new byte[0]);
         }
         accept(new MonitorLine(line.database(), line.client(), words, false, line.longestWord()));
+    }
+
+    private static String describeTruncation(MonitorLine line) {
+        String command = line.words().isEmpty() ? "a command" : Operation.displayName(line.command());
+        return command + " was cut off, and may lack keys";
     }
 
     /** Analyzes the next line. */
@@ -186,7 +190,7 @@ public final class TrafficAnalyzer {
         if (!line.complete() && spec.singleKeyIndex() == 0 && spec.kind() != CommandKind.KEYLESS) {
             missedKeysReason = UNKNOWN_COMMAND;
         } else if (count == CommandSpec.REFUSED && positions.refusal() == null) {
-            missedKeysReason = TRUNCATED_COMMAND;
+            missedKeysReason = describeTruncation(line);
         }
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < count; i++) {

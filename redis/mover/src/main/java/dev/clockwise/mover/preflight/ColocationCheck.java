@@ -61,7 +61,7 @@ public final class ColocationCheck {
                             PreflightFinding.Level.WARNING,
                             "one-node",
                             "with more than one node, commands that combine sharded keys fail with CROSSNODE, and scripts"
-                                    + " can miss undeclared keys: see docs/reference/rehearsal.md#what-a-rehearsal-cannot-see"));
+                                    + " can miss undeclared keys and channels: see docs/reference/rehearsal.md#what-a-rehearsal-cannot-see"));
         }
         return findings;
     }

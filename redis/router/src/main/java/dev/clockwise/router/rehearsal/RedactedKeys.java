@@ -37,6 +37,6 @@ public final class RedactedKeys {
     }
 
     private static String display(ShardPrefix prefix) {
-        return prefix.text().map(Formatting::abbreviate).orElseGet(() -> "0x" + Formatting.abbreviate(prefix.hex()));
+        return prefix.text().map(Formatting::abbreviate).orElseGet(() -> Formatting.abbreviate(prefix.toString()));
     }
 }
