@@ -3,8 +3,8 @@ package dev.clockwise.router.rehearsal;
 import dev.clockwise.Placement;
 import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
-import dev.clockwise.router.rehearsal.RehearsalRecord.Id;
 import dev.clockwise.router.rehearsal.RehearsalRecord.Outcome;
+import dev.clockwise.router.rehearsal.RehearsalRecord.Subject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +30,7 @@ public record RehearsalForecast(
         Sharding sharding = placement.topology().sharding().orElse(null);
         if (sharding == null) {
             List<RehearsalRecord> failures = records.stream()
-                    .filter(record -> record.id().outcome() != Outcome.LINKED)
+                    .filter(record -> record.subject().outcome() != Outcome.LINKED)
                     .toList();
             return new RehearsalForecast(failures, List.of(), failures);
         }
@@ -54,18 +54,20 @@ public record RehearsalForecast(
 
     private static boolean removePrefixesOf(List<RehearsalRecord> records, List<ShardPrefix> sharded) {
         return sharded.removeIf(prefix -> records.stream()
-                .anyMatch(record -> overlapsAny(prefix, record.id().prefixes())));
+                .anyMatch(record -> overlapsAny(prefix, record.subject().prefixes())));
     }
 
     private static List<RehearsalRecord> failingUnder(
             List<RehearsalRecord> records, List<ShardPrefix> shardPrefixes, List<ShardPrefix> tagPrefixes) {
         List<ShardPrefix> sharded =
                 Stream.concat(shardPrefixes.stream(), tagPrefixes.stream()).toList();
-        return records.stream().filter(record -> fails(record.id(), sharded)).toList();
+        return records.stream()
+                .filter(record -> fails(record.subject(), sharded))
+                .toList();
     }
 
     /** A narrower prefix than the recorded one counts as a failure, because it may cover the same keys. */
-    private static boolean fails(Id record, List<ShardPrefix> sharded) {
+    private static boolean fails(Subject record, List<ShardPrefix> sharded) {
         boolean someKeySharded = record.prefixes().isEmpty()
                 ? !sharded.isEmpty()
                 : record.prefixes().stream().anyMatch(prefix -> overlapsAny(prefix, sharded));

@@ -3,8 +3,8 @@ package dev.clockwise.router.rehearsal;
 import dev.clockwise.ShardPrefix;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.NodeClient;
-import dev.clockwise.router.rehearsal.RehearsalRecord.Id;
 import dev.clockwise.router.rehearsal.RehearsalRecord.Outcome;
+import dev.clockwise.router.rehearsal.RehearsalRecord.Subject;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.RespConversions;
 import java.time.Instant;
@@ -39,14 +39,14 @@ public final class RehearsalFormat {
     public static RehearsalState parse(Map<String, String> fields) {
         CheckedPeriod period = null;
         boolean damaged = false;
-        Map<Id, RehearsalRecord> records = new LinkedHashMap<>();
+        Map<Subject, RehearsalRecord> records = new LinkedHashMap<>();
         for (Map.Entry<String, String> field : fields.entrySet()) {
             try {
                 if (field.getKey().equals(PERIOD)) {
                     period = parsePeriod(field.getValue());
                 } else if (!field.getKey().equals(CLEARED)) {
                     RehearsalRecord record = parseRecord(field.getKey(), field.getValue());
-                    records.put(record.id(), record);
+                    records.put(record.subject(), record);
                 }
             } catch (IllegalArgumentException malformed) {
                 damaged = true;
@@ -68,7 +68,7 @@ public final class RehearsalFormat {
         String[] name = split(field, 3);
         String[] words = split(value, 3);
         return new RehearsalRecord(
-                new Id(
+                new Subject(
                         Outcome.valueOf(name[0].toUpperCase(Locale.ROOT)),
                         Formatting.escape(name[1]),
                         parsePrefixes(name[2])),
@@ -114,8 +114,8 @@ public final class RehearsalFormat {
             fields.put(CLEARED, state.clearToken());
         }
         state.records()
-                .forEach((id, record) -> fields.put(
-                        id.outcome().label() + " " + id.command() + " " + formatPrefixes(id.prefixes()),
+                .forEach((subject, record) -> fields.put(
+                        subject.outcome().label() + " " + subject.command() + " " + formatPrefixes(subject.prefixes()),
                         record.count() + " " + record.last().toEpochMilli() + " " + record.example()));
         return fields;
     }

@@ -10,7 +10,7 @@ import java.util.Locale;
  *
  * @param example the redacted keys of one call
  */
-public record RehearsalRecord(Id id, long count, Instant last, String example) {
+public record RehearsalRecord(Subject subject, long count, Instant last, String example) {
     /** What would happen to a command on several nodes. */
     public enum Outcome {
         /** The router would refuse the command, because its keys do not stay together. */
@@ -29,15 +29,15 @@ public record RehearsalRecord(Id id, long count, Instant last, String example) {
     }
 
     /**
-     * Identifies a record.
+     * What a record counts.
      *
      * @param prefixes the shard prefixes of the keys, sorted; empty if unsharding cannot keep the keys together
      */
-    public record Id(Outcome outcome, String command, List<ShardPrefix> prefixes) {}
+    public record Subject(Outcome outcome, String command, List<ShardPrefix> prefixes) {}
 
     /** Returns this record with further calls. */
     RehearsalRecord plus(RehearsalRecord later) {
-        return new RehearsalRecord(id, count + later.count, later.last, example);
+        return new RehearsalRecord(subject, count + later.count, later.last, example);
     }
 
     /** Returns the copy of a record that has counted more calls. */
@@ -47,6 +47,6 @@ public record RehearsalRecord(Id id, long count, Instant last, String example) {
 
     /** Returns the command with its example, such as {@code RENAME sess:… sess:…}. */
     public String describe() {
-        return (id.command.toUpperCase(Locale.ROOT).replace('|', ' ') + " " + example).strip();
+        return (subject.command.toUpperCase(Locale.ROOT).replace('|', ' ') + " " + example).strip();
     }
 }

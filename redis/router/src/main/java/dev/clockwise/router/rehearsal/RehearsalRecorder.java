@@ -1,7 +1,7 @@
 package dev.clockwise.router.rehearsal;
 
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.rehearsal.RehearsalRecord.Id;
+import dev.clockwise.router.rehearsal.RehearsalRecord.Subject;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ public final class RehearsalRecorder {
     private final Map<Key, RehearsalRecord> pending = new LinkedHashMap<>();
     private boolean overflow;
 
-    private record Key(String settingsDigest, Id id) {}
+    private record Key(String settingsDigest, Subject subject) {}
 
     /**
      * The records since the last {@link #drain}.
@@ -28,14 +28,14 @@ public final class RehearsalRecorder {
     }
 
     /** Counts one call. The example must not contain values or whole keys. */
-    public synchronized void record(RehearsalSettings settings, Id id, Supplier<String> example) {
-        Key key = new Key(settings.digest(), id);
+    public synchronized void record(RehearsalSettings settings, Subject subject, Supplier<String> example) {
+        Key key = new Key(settings.digest(), subject);
         RehearsalRecord old = pending.get(key);
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         if (old != null) {
-            pending.put(key, new RehearsalRecord(id, old.count() + 1, now, old.example()));
+            pending.put(key, new RehearsalRecord(subject, old.count() + 1, now, old.example()));
         } else if (pending.size() < RehearsalState.MAX_RECORDS) {
-            pending.put(key, new RehearsalRecord(id, 1, now, example.get()));
+            pending.put(key, new RehearsalRecord(subject, 1, now, example.get()));
         } else {
             overflow = true;
         }

@@ -34,7 +34,7 @@ public record RehearsalSettings(String digest, List<ShardPrefix> prefixes) {
     }
 
     /** Returns whether a record says anything about these settings, provided that its digest was the same. */
-    boolean isAffectedBy(RehearsalRecord.Id record) {
+    boolean isAffectedBy(RehearsalRecord.Subject record) {
         return record.prefixes().isEmpty()
                 || record.prefixes().stream().anyMatch(used -> prefixes.stream().anyMatch(own -> own.covers(used)));
     }

@@ -1,7 +1,7 @@
 package dev.clockwise.router.rehearsal;
 
 import dev.clockwise.router.rehearsal.CheckedPeriod.Cause;
-import dev.clockwise.router.rehearsal.RehearsalRecord.Id;
+import dev.clockwise.router.rehearsal.RehearsalRecord.Subject;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param period null if no router has started a period, or if the hash is damaged
  * @param clearToken changes whenever an operator clears the records; empty if none has
  */
-public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, Map<Id, RehearsalRecord> records) {
+public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, Map<Subject, RehearsalRecord> records) {
     /** The maximum number of records. */
     public static final int MAX_RECORDS = 256;
 
@@ -42,9 +42,9 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
             Instant now) {
         boolean cleared = !stored.clearToken.isEmpty() && !stored.clearToken.equals(clearToken);
         List<RehearsalRecord> remembered = cleared ? List.of() : recordsFor(settings);
-        Map<Id, RehearsalRecord> merged = new LinkedHashMap<>();
-        stored.recordsFor(settings).forEach(record -> merged.put(record.id(), record));
-        boolean lost = !remembered.stream().map(RehearsalRecord::id).allMatch(merged::containsKey);
+        Map<Subject, RehearsalRecord> merged = new LinkedHashMap<>();
+        stored.recordsFor(settings).forEach(record -> merged.put(record.subject(), record));
+        boolean lost = !remembered.stream().map(RehearsalRecord::subject).allMatch(merged::containsKey);
         boolean overflow = observed.overflow();
         overflow |= !mergeAll(merged, remembered, RehearsalRecord::max);
         overflow |= !mergeAll(merged, observed.records(), RehearsalRecord::plus);
@@ -74,15 +74,17 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
 
     /** Adds as many records as fit, and returns whether all did. A failure displaces a link. */
     private static boolean mergeAll(
-            Map<Id, RehearsalRecord> target, List<RehearsalRecord> added, BinaryOperator<RehearsalRecord> combine) {
+            Map<Subject, RehearsalRecord> target,
+            List<RehearsalRecord> added,
+            BinaryOperator<RehearsalRecord> combine) {
         boolean complete = true;
         for (RehearsalRecord record : added) {
-            target.merge(record.id(), record, combine);
+            target.merge(record.subject(), record, combine);
             if (target.size() > MAX_RECORDS) {
                 target.remove(target.keySet().stream()
-                        .filter(id -> id.outcome() == RehearsalRecord.Outcome.LINKED)
+                        .filter(subject -> subject.outcome() == RehearsalRecord.Outcome.LINKED)
                         .reduce((earlier, later) -> later)
-                        .orElse(record.id()));
+                        .orElse(record.subject()));
                 complete = false;
             }
         }
@@ -94,7 +96,7 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
         return period != null && !period.settings().digest().equals(settings.digest())
                 ? List.of()
                 : records.values().stream()
-                        .filter(record -> settings.isAffectedBy(record.id()))
+                        .filter(record -> settings.isAffectedBy(record.subject()))
                         .toList();
     }
 }

@@ -59,7 +59,7 @@ public final class RehearsingPlanner extends StandalonePlanner {
 
     @Override
     public void onSingleNodeCommand(CommandSpec spec) {
-        recorder.record(settings, new RehearsalRecord.Id(Outcome.UNSUPPORTED, spec.name(), List.of()), () -> "");
+        recorder.record(settings, new RehearsalRecord.Subject(Outcome.UNSUPPORTED, spec.name(), List.of()), () -> "");
     }
 
     @Override
@@ -114,7 +114,7 @@ public final class RehearsingPlanner extends StandalonePlanner {
                 && keys.stream().anyMatch(key -> placement.keyHash().tagPrefixLength(key, 0, key.length) > 0);
         recorder.record(
                 settings,
-                new RehearsalRecord.Id(
+                new RehearsalRecord.Subject(
                         outcome,
                         command,
                         hasTagPrefix ? List.of() : prefixes.distinct().sorted().toList()),

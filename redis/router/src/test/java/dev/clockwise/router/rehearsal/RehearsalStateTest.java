@@ -52,7 +52,7 @@ class RehearsalStateTest {
 
     private static RehearsalRecord record(Outcome outcome, String command, String... prefixes) {
         return new RehearsalRecord(
-                new RehearsalRecord.Id(
+                new RehearsalRecord.Subject(
                         outcome,
                         command,
                         Stream.of(prefixes).map(ShardPrefix::of).toList()),
@@ -116,7 +116,7 @@ class RehearsalStateTest {
         RehearsalSettings settings = RehearsalSettings.of(ABC);
         RehearsalRecorder recorder = new RehearsalRecorder();
         Stream.concat(Stream.of(all), Stream.of(RENAME))
-                .forEach(each -> recorder.record(settings, each.id(), each::example));
+                .forEach(each -> recorder.record(settings, each.subject(), each::example));
         assertThat(recorder.drain(settings).overflow()).isTrue();
         assertThat(recorder.drain(settings).overflow()).isFalse();
     }
@@ -126,13 +126,13 @@ class RehearsalStateTest {
         RehearsalRecorder recorder = new RehearsalRecorder();
         recorder.record(
                 RehearsalSettings.of(placement("salt: all")),
-                record(Outcome.REFUSED, "eval").id(),
+                record(Outcome.REFUSED, "eval").subject(),
                 () -> "");
-        recorder.record(RehearsalSettings.of(ABC), RENAME.id(), () -> "");
+        recorder.record(RehearsalSettings.of(ABC), RENAME.subject(), () -> "");
 
         assertThat(recorder.drain(RehearsalSettings.of(ABC)).records())
-                .map(RehearsalRecord::id)
-                .containsExactly(RENAME.id());
+                .map(RehearsalRecord::subject)
+                .containsExactly(RENAME.subject());
     }
 
     @Test

@@ -47,9 +47,9 @@ final class RehearsalJson {
                 .objects(
                         "failures",
                         forecast.failures(),
-                        record -> json.text("command", record.id().command())
-                                .text("outcome", record.id().outcome().label())
-                                .prefixes("prefixes", record.id().prefixes())
+                        record -> json.text("command", record.subject().command())
+                                .text("outcome", record.subject().outcome().label())
+                                .prefixes("prefixes", record.subject().prefixes())
                                 .number("count", record.count())
                                 .text("lastAt", format(record.last()))
                                 .text(
@@ -57,7 +57,7 @@ final class RehearsalJson {
                                         showKeys
                                                 ? record.example()
                                                 : RedactedKeys.ofPrefixes(
-                                                        record.id().prefixes()))
+                                                        record.subject().prefixes()))
                                 .bool("resolvable", !forecast.unresolved().contains(record)))
                 .prefixes("unshard", forecast.prefixesToUnshard())
                 .text(
