@@ -233,7 +233,7 @@ class AssessLogTest {
         CommandRun run = CommandRun.withInput(cut, "assess", "--log", "-", "--json");
 
         assertThat(prefixes(run.json())).isEqualTo("a: app:cache: b:");
-        assertThat(run.text()).contains("log is incomplete");
+        assertThat(run.json().get("skippedLines").asInt()).isEqualTo(1);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.ServedRouter;
@@ -200,6 +201,16 @@ class AssessServerTest {
             assertThat(report.get("missedCommands")).map(JsonNode::asString).containsExactly("RENAME", "SINTER");
             assertThat(report.get("unsupported").findValuesAsString("command")).containsExactly("CLIENT TRACKING");
         }
+    }
+
+    @Test
+    void ownCommandsAreNotReportedOnRedis62() throws Exception {
+        RedisServer server = fleet.add(RedisServer.start(RedisBinary.bundled()));
+        server.call("SET k v");
+        String assess = "assess --seconds 1 " + address(server);
+        CommandRun.expecting(1, assess);
+
+        assertThat(CommandRun.expecting(1, assess).text()).doesNotContain("CLIENT", "MEMORY", "Unsupported");
     }
 
     @Test

@@ -10,10 +10,8 @@ import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.PrefixRow;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
-import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,12 +36,12 @@ record AssessReport(
                         safeRows().flatMap(row -> row.shardPrefix().stream()).toList());
     }
 
-    private Stream<PrefixRow> safeRows() {
+    Stream<PrefixRow> safeRows() {
         return rows.stream().filter(PrefixRow::sharded);
     }
 
     /** Returns the rows of the chosen prefixes that are unsafe or match no key. */
-    private List<PrefixRow> rejectedChoices() {
+    List<PrefixRow> rejectedChoices() {
         return rows.stream()
                 .filter(row -> choice != null
                         && !row.sharded()
@@ -77,99 +75,8 @@ record AssessReport(
         return sample.largestNodeBytes(placement);
     }
 
-    private double keyCommands() {
+    double keyCommands() {
         return rows.stream().mapToDouble(PrefixRow::commands).sum();
-    }
-
-    /** Returns the remarks that suggest a failure after sharding. */
-    private List<String> warnings() {
-        List<String> warnings = new ArrayList<>();
-        if (!traffic.missedCommands().isEmpty()) {
-            warnings.add(
-                    "The server has counted "
-                            + Formatting.list(
-                                    traffic.missedCommands(),
-                                    traffic.missedCommands().size())
-                            + ", but the sample missed them. They can combine keys: rehearse until they have run through the router.");
-        }
-        for (PrefixRow row : rejectedChoices()) {
-            warnings.add(
-                    row.databases().isEmpty()
-                            ? "No sampled key starts with "
-                                    + row.shardPrefix()
-                                            .map(ShardingFormat::quoted)
-                                            .orElse("anything")
-                                    + ": a shard prefix is literal text, without wildcards or escapes; for binary keys, use --shard-hex."
-                            : "Sharding " + label(row) + " is not known to be safe (" + row.reason() + ")"
-                                    + (row.example().isEmpty() ? "." : ": ") + row.example());
-        }
-        return warnings;
-    }
-
-    private List<String> notes() {
-        List<String> notes = new ArrayList<>(
-                traffic.requirements().notes(safeRows().map(PrefixRow::prefix).toList()));
-        if (coverage != null && coverage.isCutShort()) {
-            notes.add(describeGaps(coverage));
-        }
-        if (coverage == null && traffic.commands() == 0) {
-            notes.add("The log is empty, so nothing was checked: record it with redis-cli monitor > FILE.");
-        } else if (keyCommands() == 0 && (coverage == null || !coverage.isCutShort())) {
-            notes.add("No command used a key, so " + (choice == null ? "all keys stay together" : "nothing was checked")
-                    + ": assess again while the applications are busy.");
-        } else if (choice == null && safeRows().findAny().isEmpty()) {
-            notes.add("No prefix is known to be safe, so added nodes would stay empty: see docs/reference/assess.md.");
-        }
-        if (sample.keys() > 0 && sample.bytes() == 0) {
-            notes.add("The server denies MEMORY USAGE, so sizes are unknown.");
-        }
-        if (traffic.invalidLines() > 0) {
-            notes.add("The log has " + Formatting.plural(traffic.invalidLines(), "line")
-                    + " with a truncated command or other text: record whole lines, with redis-cli monitor > FILE.");
-        }
-        if (rows.stream().anyMatch(PrefixRow::isOverLimit)) {
-            notes.add(
-                    "Some safe prefixes do not fit, and their parents cover idle or unsafe keys: assess for longer, or"
-                            + " judge shorter prefixes with --shard PREFIX.");
-        }
-        if (traffic.endsAbruptly()) {
-            notes.add("The compressed log is incomplete, and was read up to its end.");
-        }
-        if (safeRows().anyMatch(PrefixRow::hasSerializedLength)) {
-            notes.add(
-                    "A Java-serialized key starts with its length, so each length has its own prefix, and keys of other"
-                            + " lengths stay together. To judge sharding all of them, pass --shard-hex aced000574.");
-        }
-        List<String> splitWrites =
-                safeRows().filter(PrefixRow::splitWrites).map(this::label).toList();
-        if (!splitWrites.isEmpty()) {
-            notes.add("MSET writes several keys of " + Formatting.list(splitWrites, 5)
-                    + ". It is then atomic only within each node:"
-                    + " clients can see it half applied, and a node failure can leave it so.");
-        }
-        if (splitsTransactions()) {
-            notes.add(
-                    "Plain batches need \"transactions: split\". A transaction without WATCH is then atomic only within each node:"
-                            + " clients can see it half applied, and a node failure can leave it so.");
-        }
-        if (traffic.requirements().needsExactSubscribers()) {
-            notes.add("PUBSUB NUMSUB needs \"subscribers: exact\", which uses node connections for each subscriber.");
-        }
-        notes.add(
-                "A sample can miss rare commands, such as those of a nightly job. A router with one node records them: see docs/reference/rehearsal.md.");
-        return notes;
-    }
-
-    private static String describeGaps(Coverage coverage) {
-        if (coverage.bursts() == 0) {
-            return "MONITOR was not run, because " + coverage.cutShortReason()
-                    + ": raise maxmemory, or assess again when there is less traffic.";
-        }
-        return "The sample was cut short, because " + coverage.cutShortReason() + ". MONITOR ran for "
-                + Formatting.count(coverage.monitored().toMillis()) + " of "
-                + Formatting.count(coverage.duration().toMillis()) + " ms, in "
-                + Formatting.plural(coverage.bursts(), "burst")
-                + ": to see more, raise --seconds, or assess from a machine near the server when there is less traffic.";
     }
 
     void print(Terminal terminal) {
@@ -194,8 +101,9 @@ record AssessReport(
                 .unsupported()
                 .forEach((command, reason) ->
                         terminal.println(Styled.warning("Unsupported: " + command + " (" + reason + ")")));
-        warnings().forEach(warning -> terminal.println(Styled.warning("Warning: " + warning)));
-        notes().forEach(terminal::println);
+        AssessNotes remarks = new AssessNotes(this);
+        remarks.warnings().forEach(warning -> terminal.println(Styled.warning("Warning: " + warning)));
+        remarks.notes().forEach(terminal::println);
     }
 
     private void addRows(TextTable table, boolean sharded) {
@@ -213,7 +121,7 @@ record AssessReport(
         }
     }
 
-    private String label(PrefixRow row) {
+    String label(PrefixRow row) {
         return row.shardPrefix()
                 .map(ShardPrefix::toString)
                 .orElseGet(() -> shardsAll() ? "(all keys)" : "(other keys)");
@@ -243,6 +151,7 @@ record AssessReport(
     }
 
     void write(Json json) {
+        AssessNotes remarks = new AssessNotes(this);
         boolean sized = sample.bytes() > 0;
         double commands = keyCommands();
         json.number("commands", traffic.commands())
@@ -293,7 +202,8 @@ record AssessReport(
                         entry -> json.text("command", entry.getKey()).text("reason", entry.getValue()))
                 .array(
                         "notes",
-                        Stream.concat(warnings().stream(), notes().stream()).toList(),
+                        Stream.concat(remarks.warnings().stream(), remarks.notes().stream())
+                                .toList(),
                         json::text);
     }
 }

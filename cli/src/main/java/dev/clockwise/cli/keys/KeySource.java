@@ -4,6 +4,7 @@ import dev.clockwise.cli.terminal.ByteProgress;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.StandardInput;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.inspect.traffic.MonitorLogReader;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.topology.document.DocumentFile;
 import dev.clockwise.topology.text.TextDecoder;
@@ -57,7 +58,7 @@ public record KeySource(Path file, boolean raw, HashTagWarning hashTags) {
         try (InputStream bytes = isStandardInput() ? terminal.in().claim("the log") : Files.newInputStream(file);
                 ByteProgress progress = new ByteProgress(terminal, "reading the log", size());
                 InputStream text = TextDecoder.open(new ProgressInputStream(bytes, () -> {}, progress::advance))) {
-            traffic.read(CarriageReturnFilter.wrapIfNeeded(text));
+            MonitorLogReader.read(CarriageReturnFilter.wrapIfNeeded(text), traffic);
         } catch (IOException e) {
             throw new CliException(name("log") + " could not be read: " + DocumentFile.reason(e), e);
         }

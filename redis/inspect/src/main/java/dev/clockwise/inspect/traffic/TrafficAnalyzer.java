@@ -13,9 +13,6 @@ import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.reply.MonitorParser;
 import dev.clockwise.wire.resp.Request;
-import java.io.EOFException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +50,6 @@ public final class TrafficAnalyzer {
     private long commands;
     private long invalidLines;
     private @Nullable String missedKeysReason;
-    private boolean endsAbruptly;
     private final Set<String> seenCommands = new HashSet<>();
     private List<String> unseenCommands = List.of();
     private InfoReply lifetimeCalls = new InfoReply(Map.of());
@@ -79,56 +75,20 @@ public final class TrafficAnalyzer {
         return new MonitorParser(256, 100_000);
     }
 
-    /** Analyzes the lines of a log. It may end anywhere, even within its compressed data, because Ctrl-C ends MONITOR. */
-    public void read(InputStream log) throws IOException {
-        MonitorParser parser = newParser();
-        byte[] block = new byte[1 << 16];
-        for (int length = readBlock(log, block); length >= 0; length = readBlock(log, block)) {
-            int from = 0;
-            for (int i = 0; i < length; i++) {
-                if (block[i] == '\n') {
-                    parser.append(block, from, i);
-                    endLine(parser, false);
-                    from = i + 1;
-                }
-            }
-            parser.append(block, from, length);
-        }
-        endLine(parser, true);
+    /** Counts a line of a log that is not a whole command. */
+    void skipLine() {
+        invalidLines++;
     }
 
-    private int readBlock(InputStream log, byte[] block) throws IOException {
-        try {
-            return log.read(block);
-        } catch (IOException e) {
-            if (!(e.getCause() instanceof EOFException) || commands == 0) {
-                throw e;
-            }
-            endsAbruptly = true;
-            return -1;
-        }
-    }
-
-    private void endLine(MonitorParser parser, boolean isLast) {
-        boolean blank = parser.isBlank();
-        MonitorLine truncated = parser.truncatedLine();
-        MonitorLine line = parser.endLine();
-        if (line != null && !(isLast && endsAbruptly)) {
-            accept(line);
-        } else if (!blank) {
-            invalidLines++;
-            if (truncated != null && !isLast) {
-                acceptTruncated(truncated);
-            }
-        }
-        if (isLast && (endsAbruptly || (line == null && !blank))) {
-            scriptKind = Kind.PARTIAL;
-            emitScript();
-        }
+    /** Reports the current script as incomplete, because the lines may end within it. */
+    void markScriptPartial() {
+        scriptKind = Kind.PARTIAL;
+        emitScript();
     }
 
     /** Analyzes a line that was cut off, if its keys precede the cut. */
-    private void acceptTruncated(MonitorLine line) {
+    void acceptTruncated(MonitorLine line) {
+        skipLine();
         CommandSpec spec = table.find(line.command() + "|" + line.word(1));
         spec = spec == null ? table.find(line.command()) : spec;
         int lastKey = spec == null ? 0 : spec.routingMode() == RoutingMode.CHANNEL ? 1 : spec.singleKeyIndex();
@@ -169,7 +129,6 @@ public final class TrafficAnalyzer {
                     missedKeysReason = UNKNOWN_COMMAND;
                 }
             } else if (line.words().size() < Math.abs(spec.arity())) { // cut off between two words
-                invalidLines++;
                 commands--;
                 acceptTruncated(line);
             } else {
@@ -258,8 +217,7 @@ public final class TrafficAnalyzer {
         if (script) {
             scriptKeys.addAll(keys);
             if (scriptKeys.size() > Transactions.MAX_KEYS) {
-                scriptKind = Kind.PARTIAL;
-                emitScript();
+                markScriptPartial();
                 scriptKeys.subList(1, scriptKeys.size()).clear();
             }
         }
@@ -301,8 +259,7 @@ public final class TrafficAnalyzer {
      */
     void endBurst(InfoReply calls, boolean truncated) {
         if (truncated) {
-            scriptKind = Kind.PARTIAL;
-            emitScript();
+            markScriptPartial();
         }
         endScript();
         transactions.endBurst(ranDuringSample("watch", calls), truncated && ranDuringSample("exec", calls));
@@ -364,11 +321,6 @@ public final class TrafficAnalyzer {
 
     public long commands() {
         return commands;
-    }
-
-    /** Returns whether a compressed log lacks its end. */
-    public boolean endsAbruptly() {
-        return endsAbruptly;
     }
 
     public long invalidLines() {
