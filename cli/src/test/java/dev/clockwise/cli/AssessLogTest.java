@@ -190,6 +190,7 @@ class AssessLogTest {
                 .mapToObj(i -> repeat(3, "GET " + (char) ('a' + i / 10) + (char) ('a' + i % 10) + ":#"))
                 .collect(Collectors.joining());
         assertThat(assess(manyPrefixes).get("shardPrefixes")).hasSize(64);
+        assertThat(run(log(manyPrefixes)).text()).contains("Some safe prefixes exceed the limit of 64");
     }
 
     @Test
@@ -284,6 +285,18 @@ class AssessLogTest {
 
         assertThat(run.text()).contains(expected);
         assertThat(run.code()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void aLogWithoutKeysIsReportedAsUnchecked() {
+        CommandRun empty = run("");
+        CommandRun keyless = CommandRun.withInput(log("PING").getBytes(UTF_8), "assess", "--log", "-", "--shard-all");
+
+        assertThat(empty.text()).contains("The log is empty");
+        assertThat(keyless.text())
+                .contains("The sample has no keys, so --shard-all could not be judged.")
+                .doesNotContain("--shard-hex");
+        assertThat(List.of(empty.code(), keyless.code())).containsOnly(1);
     }
 
     @Test

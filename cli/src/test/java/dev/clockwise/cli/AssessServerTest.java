@@ -210,7 +210,9 @@ class AssessServerTest {
         String assess = "assess --seconds 1 " + address(server);
         CommandRun.expecting(1, assess);
 
-        assertThat(CommandRun.expecting(1, assess).text()).doesNotContain("CLIENT", "MEMORY", "Unsupported");
+        assertThat(CommandRun.expecting(1, assess).text())
+                .contains("Sampled ", "No command used a key")
+                .doesNotContain("CLIENT", "MEMORY", "Unsupported");
     }
 
     @Test

@@ -131,7 +131,7 @@ class RehearsalTest {
                 refused.add(commands);
             }
         }
-        assertThat(rehearsal().findValues("resolvable")).allMatch(JsonNode::asBoolean);
+        assertThat(rehearsal().findValues("resolvable")).isNotEmpty().allMatch(JsonNode::asBoolean);
         assertThat(refused).hasSize(fields.isEmpty() ? 15 : 14);
     }
 
@@ -289,6 +289,8 @@ class RehearsalTest {
             client.ask("AUTH", local.uri().getUserInfo().split(":", 2)[1]);
             assertThat(client.call("SINTER a:1 a:2")).startsWith("*0");
         }
+
+        assertThat(operator.run(1, growth()).text()).contains("no router is connected, and only routers check traffic");
 
         startRouter("");
 

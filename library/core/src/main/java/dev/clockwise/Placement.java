@@ -127,7 +127,11 @@ public interface Placement {
         return List.of();
     }
 
-    /** Returns the shard prefixes for which {@link #mayShard(byte[])} is true. */
+    /**
+     * Returns the shard prefixes that can shard a key that starts with {@code prefix}. As in {@link #mayShard(byte[])},
+     * only a hash tag that opens within {@code prefix} is considered. The list is empty for a topology without {@link
+     * Sharding}.
+     */
     default List<ShardPrefix> shardPrefixesUnder(byte[] prefix) {
         return List.of();
     }

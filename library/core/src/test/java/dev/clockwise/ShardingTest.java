@@ -62,6 +62,10 @@ class ShardingTest {
         assertThat(List.of("x:{", "x:{cart:7}:", "x:{user", "x:"))
                 .map(following::mayShard)
                 .containsExactly(true, true, false, false);
+        assertThat(following.shardPrefixesUnder("lock:{ca".getBytes(UTF_8))).hasToString("[cart:, lock:]");
+        assertThat(plain.shardPrefixesUnder("lock:{ca".getBytes(UTF_8))).hasToString("[lock:]");
+        assertThat(following.shardPrefixesUnder("x:".getBytes(UTF_8))).isEmpty();
+        assertThat(Placement.of(ALL).shardPrefixesUnder(new byte[0])).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.assess;
 
+import dev.clockwise.Sharding;
 import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.PrefixRow;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
@@ -29,18 +30,20 @@ final class AssessNotes {
                                     traffic.missedCommands().size())
                             + ", but the sample missed them. They can combine keys: rehearse until they have run through the router.");
         }
-        for (PrefixRow row : report.rejectedChoices()) {
-            warnings.add(
-                    row.databases().isEmpty()
-                            ? "No sampled key starts with "
-                                    + row.shardPrefix()
-                                            .map(ShardingFormat::quoted)
-                                            .orElse("anything")
-                                    + ": a shard prefix is literal text, without wildcards or escapes; for binary keys, use --shard-hex."
-                            : "Sharding " + report.label(row) + " is not known to be safe (" + row.reason() + ")"
-                                    + (row.example().isEmpty() ? "." : ": ") + row.example());
-        }
+        report.rejectedChoices().forEach(row -> warnings.add(describeRejection(row)));
         return warnings;
+    }
+
+    private String describeRejection(PrefixRow row) {
+        if (row.databases().isEmpty()) {
+            return row.shardPrefix()
+                    .map(
+                            prefix -> "No sampled key starts with " + ShardingFormat.quoted(prefix)
+                                    + ": a shard prefix is literal text, without wildcards or escapes; for binary keys, use --shard-hex.")
+                    .orElse("The sample has no keys, so --shard-all could not be judged.");
+        }
+        return "Sharding " + report.label(row) + " is not known to be safe (" + row.reason() + ")"
+                + (row.example().isEmpty() ? "." : ": " + row.example());
     }
 
     /** Returns what else the operator should know. */
@@ -68,9 +71,9 @@ final class AssessNotes {
                     + " with a truncated command or other text: record whole lines, with redis-cli monitor > FILE.");
         }
         if (report.rows().stream().anyMatch(PrefixRow::isOverLimit)) {
-            notes.add(
-                    "Some safe prefixes do not fit, and their parents cover idle or unsafe keys: assess for longer, or"
-                            + " judge shorter prefixes with --shard PREFIX.");
+            notes.add("Some safe prefixes exceed the limit of " + Sharding.MAX_PREFIXES
+                    + ", and their parents cover idle or unsafe keys:"
+                    + " assess for longer, or judge shorter prefixes with --shard PREFIX.");
         }
         if (report.safeRows().anyMatch(PrefixRow::hasSerializedLength)) {
             notes.add(

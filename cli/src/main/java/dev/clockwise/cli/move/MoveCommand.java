@@ -312,7 +312,7 @@ public final class MoveCommand implements Callable<Integer> {
                     RehearsalCheck.finish(before, outcome.revision().topology(), credentials::applyTo);
             last.findings().forEach(finding -> terminal.warn(finding.text()));
             if (!last.prefixesToUnshard().isEmpty()) {
-                terminal.warn("to do so now, run: "
+                terminal.warn("to unshard these keys now, run: "
                         + MoveCommandLine.of(
                                 location, credentials, ShardingFormat.unshardOptions(last.prefixesToUnshard())));
             }

@@ -38,7 +38,7 @@ public record TrialKeys(String first, String last, List<byte[]> keys) {
                         .toList());
     }
 
-    /** Returns a letter or sign that no shard prefix starts with. There are more of them than a topology has prefixes. */
+    /** Returns a character that no shard prefix starts with. One exists: the candidates outnumber the prefixes. */
     private static String unshardedStart(Sharding sharding) {
         return IntStream.iterate('z', c -> c > ' ', c -> c - 1)
                 .filter(c -> sharding.allPrefixes().stream().noneMatch(prefix -> prefix.bytes()[0] == c))

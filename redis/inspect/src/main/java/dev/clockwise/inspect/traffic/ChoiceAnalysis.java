@@ -25,10 +25,13 @@ public final class ChoiceAnalysis implements ShardingAnalysis {
     /** The evidence by prefix. The empty prefix has the unsharded keys, or all keys if there are none. */
     private final Map<String, KeyGroupStats> groups = new LinkedHashMap<>();
 
-    /** For each group, the common start of the keys that are sharded only because they follow its tags. */
+    /** For each shard prefix, the longest common prefix of the keys that it shards through their hash tags. */
     private final Map<KeyGroupStats, String> followerStarts = new HashMap<>();
 
-    /** The searches by their literal start, each with an example. Beyond the limit, the start is empty. */
+    /**
+     * An example of each key pattern, such as that of KEYS in a script, by the text before its first wildcard. Patterns
+     * beyond {@link #MAX_SEARCHES} are stored under the empty text, which matches every key.
+     */
     private final Map<String, String> searches = new HashMap<>();
 
     public ChoiceAnalysis(Placement placement) {

@@ -13,7 +13,7 @@ import java.io.InputStream;
 public final class MonitorLogReader {
     private final TrafficAnalyzer traffic;
     private final MonitorParser parser = TrafficAnalyzer.newParser();
-    private boolean lacksEnd;
+    private boolean unexpectedEof;
 
     private MonitorLogReader(TrafficAnalyzer traffic) {
         this.traffic = traffic;
@@ -47,7 +47,7 @@ public final class MonitorLogReader {
             if (!(e.getCause() instanceof EOFException) || traffic.commands() == 0) {
                 throw e;
             }
-            lacksEnd = true;
+            unexpectedEof = true;
             return -1;
         }
     }
@@ -65,13 +65,13 @@ public final class MonitorLogReader {
         }
     }
 
-    /** A last line that was cut off is merely where the sample ends, unlike such a line within the log. */
+    /** Skips a truncated last line. Unlike a truncated line within the log, it only marks the end of the sample. */
     private void endLastLine() {
         boolean blank = parser.isBlank();
         MonitorLine line = parser.endLine();
-        if (line != null && !lacksEnd) {
+        if (line != null && !unexpectedEof) {
             traffic.accept(line);
-        } else if (!blank || lacksEnd) {
+        } else if (!blank || unexpectedEof) {
             traffic.skipLine();
             traffic.markScriptPartial();
         }

@@ -72,7 +72,7 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
         return stored.clearToken.isEmpty() ? clearToken : stored.clearToken;
     }
 
-    /** Adds as many records as fit, and returns whether all did. A failure displaces a link. */
+    /** Adds as many records as fit, and returns whether all did. {@code LINKED} records are evicted first. */
     private static boolean mergeAll(
             Map<Subject, RehearsalRecord> target,
             List<RehearsalRecord> added,

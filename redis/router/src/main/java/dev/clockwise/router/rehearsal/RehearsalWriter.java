@@ -106,7 +106,7 @@ public final class RehearsalWriter implements AutoCloseable {
                 });
     }
 
-    /** Returns false from the cutover of a move on, because a move that adds nodes then deletes the hash. */
+    /** Returns false once a move's cutover has begun, because a move that adds nodes then deletes the hash. */
     private static boolean mayWrite(RoutingTable table) {
         return RehearsalRecorder.isRehearsing(table) && !table.isSwitching();
     }

@@ -22,7 +22,7 @@ public final class KeyPositions {
 
     /** Creates a list for which a SORT with a BY or GET pattern is an error. */
     public KeyPositions() {
-        this((key, patternPrefix) -> false);
+        this((key, pattern) -> false);
     }
 
     /** Creates a list that accepts a SORT pattern if its key and the pattern pass the test. */
