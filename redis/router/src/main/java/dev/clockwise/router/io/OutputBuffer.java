@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Buffers the output of a channel until the end of the event loop iteration, so that many commands share one system
  * call. Small buffers are copied into a batch; large ones are passed on without copying. Confined to one event loop.
  *
- * <p>A batch is written directly to a non-TLS socket if nothing is queued for it. Netty's outbound queue handles
- * everything else: TLS, large buffers, partial writes and failed writes.
+ * <p>A batch, or a single large buffer of at most the size of a batch, is written directly to a non-TLS socket if nothing
+ * is queued for it. Netty's outbound queue handles everything else: TLS, other large buffers, partial writes and failed
+ * writes.
  */
 public final class OutputBuffer {
     public static final int MAX_COPY_BYTES = 2 << 10;
@@ -39,6 +40,9 @@ public final class OutputBuffer {
     private final Channel channel;
     private final @Nullable Socket socket;
     private final WriteBatcher batcher;
+    /** A large buffer that precedes the chunks. If nothing follows it, it bypasses Netty's queue. */
+    private @Nullable ByteBuf leading;
+
     private List<byte[]> chunks = new ArrayList<>();
     private int batchedBytes;
     private long enqueuedBytes;
@@ -74,8 +78,13 @@ public final class OutputBuffer {
     public void write(ByteBuf bytes) {
         int length = bytes.readableBytes();
         if (length > MAX_COPY_BYTES) {
-            writeBatch(false);
-            enqueue(ReadBuffers.compact(bytes.retainedDuplicate()), 1);
+            ByteBuf frame = ReadBuffers.compact(bytes.retainedDuplicate());
+            if (!queued && isBatchEmpty() && length <= BATCH_BYTES) {
+                leading = frame;
+            } else {
+                writeBatch(false);
+                enqueue(frame, 1);
+            }
         } else {
             if (batchedBytes + length > BATCH_BYTES) {
                 writeBatch(true);
@@ -98,7 +107,7 @@ public final class OutputBuffer {
      * is in direct memory, the socket is native and without TLS, and nothing is queued for it.
      */
     public void writeDirectly(ByteBuf bytes) {
-        boolean isIdle = chunks.isEmpty() && pendingBytes() == 0;
+        boolean isIdle = isBatchEmpty() && pendingBytes() == 0;
         if (socket != null && socket.isOpen() && isIdle && bytes.isDirect() && bytes.nioBufferCount() == 1) {
             ByteBuffer view = bytes.nioBuffer();
             try {
@@ -119,7 +128,7 @@ public final class OutputBuffer {
 
     /** Returns the number of unwritten frames. A batch counts in full until all of it is written. */
     public int pendingFrames() {
-        return queuedFrames + chunks.size();
+        return queuedFrames + chunks.size() + (leading == null ? 0 : 1);
     }
 
     /** Returns the approximate number of bytes that have left Netty's queue, including parts of large frames. */
@@ -155,7 +164,23 @@ public final class OutputBuffer {
         channel.write(bytes, channel.voidPromise().unvoid()).addListener(done -> queuedFrames -= frames);
     }
 
+    private boolean isBatchEmpty() {
+        return leading == null && chunks.isEmpty();
+    }
+
     private void writeBatch(boolean direct) {
+        ByteBuf frame = leading;
+        if (frame != null) {
+            leading = null;
+            if (direct) {
+                writeDirectly(frame);
+            }
+            if (frame.isReadable()) {
+                enqueue(frame, 1);
+            } else {
+                frame.release();
+            }
+        }
         if (chunks.isEmpty()) {
             return;
         }
@@ -190,6 +215,10 @@ public final class OutputBuffer {
 
     /** Discards the unwritten batch. */
     public void clear() {
+        if (leading != null) {
+            leading.release();
+            leading = null;
+        }
         chunks = chunks.size() > MAX_RETAINED_ENTRIES
                 ? new ArrayList<>()
                 : chunks; // avoids retaining a large list on an idle connection
