@@ -42,6 +42,7 @@ final class RunbookRun {
         set("JAVA", Path.of(System.getProperty("java.home"), "bin", "java"));
         set("CLASSPATH", System.getProperty("java.class.path"));
         set("CLOCKWISE_ASK", "loopback");
+        set("NODE_OPTIONS", "");
     }
 
     RunbookRun set(String variable, Object value) {
