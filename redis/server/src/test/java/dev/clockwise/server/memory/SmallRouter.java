@@ -84,6 +84,7 @@ final class SmallRouter implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-Xms96m",
                 "-Xmn64m",
+                "-XX:SurvivorRatio=38",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-Djava.io.tmpdir=" + temporaryDirectory,
                 "-cp",
