@@ -128,7 +128,7 @@ public final class TopologyFeed implements AutoCloseable {
         String field = onlyEpochs ? "epoch" : "version";
         String problem;
         if (candidate.version() < current.version()) {
-            problem = field + " must not decrease from " + current.version() + " (was " + candidate.version() + ")";
+            problem = field + " must not decrease from " + current.version() + " to " + candidate.version();
         } else if (candidate.topology().epoch() > current.topology().epoch()) {
             problem = "a change must raise the version, not only the epoch (the version is still " + candidate.version()
                     + ")";

@@ -53,7 +53,7 @@ class TopologyFeedTest {
         assertThatThrownBy(() -> feed.adopt(revisionAt(6)))
                 .isInstanceOf(DocumentException.class)
                 .hasMessage(
-                        "source: epoch must not decrease from 7 (was 6): republish the content of version 7, as in docs/runbooks/restore-store.md");
+                        "source: epoch must not decrease from 7 to 6: republish the content of version 7, as in docs/runbooks/restore-store.md");
         assertThatThrownBy(() -> feed.adopt(Revision.of(revisionAt(8).topology().withEpoch(7))))
                 .hasMessage("source: the content changed, but the epoch is still 7: set it to 8 or more");
         Revision originalRevision = feed.current();

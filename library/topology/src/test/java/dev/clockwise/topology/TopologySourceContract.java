@@ -213,7 +213,7 @@ public abstract class TopologySourceContract {
                 .satisfies(
                         problem -> assertThat(problem)
                                 .hasMessageEndingWith(
-                                        "epoch must not decrease from 7 (was 5): republish the content of version 7, as in docs/runbooks/restore-store.md"));
+                                        "epoch must not decrease from 7 to 5: republish the content of version 7, as in docs/runbooks/restore-store.md"));
         assertThat(source.current()).isEqualTo(at(7));
         assertThat(refused(source.propose(5, at(6), "test"))).hasMessageContaining("epoch must not decrease");
         assertThat(refused(source.propose(7, at(8), "test"))).hasMessageContaining("epoch must not decrease");
