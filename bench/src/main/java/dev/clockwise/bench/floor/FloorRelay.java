@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * once per event loop iteration.
  *
  * <p>It has no command table, limits, timeouts, metrics or error handling, and supports only single-key commands in RESP2.
+ * It copies every frame and uses Netty's outbound queue, so it is a baseline for small values, and no lower bound for large ones.
  */
 public final class FloorRelay {
 
@@ -177,7 +178,7 @@ public final class FloorRelay {
             int start = in.readerIndex();
             int keyStart = valueEnd(in, in.indexOf(start, start + length, (byte) '$'));
             int hash = ByteBufUtil.hashCode(in.slice(keyStart, valueEnd(in, keyStart) - keyStart));
-            Server server = loop.servers.get((hash * 0x9E3779B9 >>> 16) % loop.servers.size());
+            Server server = loop.servers.get(((hash * 0x9E3779B9) >>> 16) % loop.servers.size());
             Slot slot = new Slot(this);
             slots.add(slot);
             server.slots.add(slot);

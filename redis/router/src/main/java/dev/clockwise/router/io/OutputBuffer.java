@@ -120,7 +120,7 @@ public final class OutputBuffer {
         }
     }
 
-    /** Returns the approximate number of bytes that the socket has not accepted yet. */
+    /** Returns the approximate number of bytes in Netty's queue. The current batch, including a large buffer in it, is not counted. */
     public long pendingBytes() {
         ChannelOutboundBuffer buffer = queued ? channel.unsafe().outboundBuffer() : null;
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();

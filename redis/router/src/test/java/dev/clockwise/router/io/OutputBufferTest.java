@@ -1,6 +1,7 @@
 package dev.clockwise.router.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.transport.EventLoops;
@@ -10,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.Epoll;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -104,17 +106,26 @@ class OutputBufferTest {
 
     @Test
     void clearReleasesALargeFrameWithoutWritingIt() throws IOException {
+        assumeTrue(Epoll.isAvailable(), "without epoll, Netty's queue already owns the frame");
         inLoop(() -> {
             add(LARGE_BYTES);
-            boolean isQueued = output.pendingBytes() > 0; // without epoll, Netty already owns the frame
+            assertThat(output.pendingBytes()).isZero();
             output.clear();
-            if (!isQueued) {
-                expected.reset();
-            }
+            expected.reset();
             add(SMALL_BYTES);
         });
 
         assertReceived();
+    }
+
+    @Test
+    void largeFrameForAClosedChannelIsReleased() {
+        inLoop(() -> {
+            Object unused = channel.close();
+            add(LARGE_BYTES);
+            output.flush();
+            assertThat(frames).allMatch(ByteBuf::release, "has no other reference");
+        });
     }
 
     private void add(int size) {
