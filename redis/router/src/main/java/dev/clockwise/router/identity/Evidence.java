@@ -72,8 +72,12 @@ record Evidence(
         if (undecided && (purpose != Purpose.FLUSH || isSameRun())) {
             return statusWithoutProof(purpose);
         }
-        // Node ids such as "cache-1" are not unique, so they suffice only if there is no fleet id to compare.
-        return verifiedIf(expected.isMarkedFor(node, identity) && fleetIds.isEmpty());
+        return verifiedIf(isProvenByNodeId());
+    }
+
+    /** Node ids such as "cache-1" are not unique, so they suffice only if there is no fleet id to compare. */
+    private boolean isProvenByNodeId() {
+        return expected.isMarkedFor(node, identity) && fleetIds.isEmpty();
     }
 
     /** Judges the first server that is seen for a node, if it has keys but no known mark. */
@@ -83,7 +87,11 @@ record Evidence(
             case CONNECT, FLUSH -> Status.UNDECIDED;
             // The mover has checked a joining server.
             case SERVE ->
-                verifiedIf(isJoining() || wasVerified() || !identity.markReadable() || (wasInFleet && !lacksMark));
+                verifiedIf(isJoining()
+                        || wasVerified()
+                        || isProvenByNodeId()
+                        || !identity.markReadable()
+                        || (wasInFleet && !lacksMark));
             case ACCEPT, MOVE_TARGET -> wasInFleet || lacksMark ? verifiedIf(wasInFleet) : Status.UNDECIDED;
             case MOVE -> verifiedIf(!isFromAnotherFleet());
         };
