@@ -7,9 +7,14 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -42,6 +47,13 @@ final class BigKeyPauses {
     private final long startVersion;
     private final Runnable beforePause;
     private final List<byte[]> paused = new ArrayList<>();
+
+    /** The digests of the big keys that have made a hold fail. */
+    private final Set<Long> keysOfFailedHolds = new HashSet<>();
+
+    /** The keys that have made two holds fail, by digest. They are paused before each further hold. */
+    private final Map<Long, BigKey> alwaysPaused = new LinkedHashMap<>();
+
     private int releases;
 
     BigKeyPauses(MoveJob job, Copier copier, FenceBarrier barrier, long startVersion, Runnable beforePause) {
@@ -59,8 +71,8 @@ final class BigKeyPauses {
      * Pauses and copies modified big keys until the remaining changes fit in a short hold. Call this after a catch-up.
      */
     void copyDirtyBigKeys(Duration roundTrip) {
-        for (int pauses = 0; !copier.dirtyBigKeys().isEmpty(); pauses++) {
-            List<BigKey> keys = slowest(withRoundTrip(copier.dirtyBigKeys(), roundTrip));
+        for (int pauses = 0; !keysToPause().isEmpty(); pauses++) {
+            List<BigKey> keys = slowest(withRoundTrip(keysToPause(), roundTrip));
             if (pauses == MAX_PAUSES) {
                 requireEffectivePauses();
                 throw releases == 0
@@ -74,6 +86,28 @@ final class BigKeyPauses {
             copyPaused(keys, firstPause && job.options().maxPause().isEmpty());
             reportFullCopies(keys); // a reason can also arise during the pause
             catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
+        }
+    }
+
+    private List<BigKey> keysToPause() {
+        if (!copier.dirtyBigKeys().isEmpty()) {
+            return copier.dirtyBigKeys();
+        }
+        return alwaysPaused.values().stream()
+                .filter(big -> paused.stream().noneMatch(key -> Arrays.equals(key, big.key())))
+                .toList();
+    }
+
+    /**
+     * Records the big keys for which the final copy was incomplete. The next catch-up may find them clean, for example
+     * if clients keep deleting and recreating them.
+     */
+    void recordFailedHold() {
+        for (BigKey big : copier.dirtyBigKeys()) {
+            long digest = Revision.digest(big.key());
+            if (!keysOfFailedHolds.add(digest)) {
+                alwaysPaused.put(digest, big);
+            }
         }
     }
 

@@ -176,6 +176,7 @@ final class Move implements Cutover.Copy {
             release(holding);
             stats.reportNotice("a hold was released because copying the last changes would take too long: retrying");
             waiter.await(lastCopy);
+            pauses.recordFailedHold();
             return false;
         }
         if (clusterSteps != null && !clusterSteps.awaitReplicas(timeout)) {

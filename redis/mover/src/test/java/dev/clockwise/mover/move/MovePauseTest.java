@@ -14,6 +14,7 @@ import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,6 +50,35 @@ class MovePauseTest extends MoveFixture {
         assertThat(call(c, "HLEN " + bigKey)).isEqualTo(":50001\r\n");
 
         underWrites(List.of("HINCRBY " + bigKey + " count 1"), () -> assertOutcome(Status.MOVED, move(twoNodes)));
+    }
+
+    /** The key exists during each hold, but never when the mover catches up. */
+    @Test
+    void aBigKeyThatIsRecreatedBeforeEachHoldIsPaused() {
+        String bigKey = unusedMovingKey(a, c);
+        recreateAtEachHold(bigKey);
+        faults.put(Step.PAUSE, mover -> faults.remove(Step.SEAL));
+        TopologySource deletingSource = (TopologySource) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {TopologySource.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("propose")
+                            && ((Revision) arguments[1]).deadline().isEmpty()) {
+                        call(a, "DEL " + bigKey);
+                    }
+                    return method.invoke(source, arguments);
+                });
+
+        MoveOutcome outcome = run(deletingSource, mover -> mover.move(twoNodes, threeNodes));
+
+        assertThat(assertOutcome(Status.MOVED, outcome).notes())
+                .anyMatch(note -> note.contains(bigKey) && note.contains("will wait"));
+        assertServes(threeNodes);
+    }
+
+    private void recreateAtEachHold(String bigKey) {
+        faults.put(Step.SEAL, mover -> {
+            call(a, "SETRANGE " + bigKey + " 6000000 x");
+            recreateAtEachHold(bigKey);
+        });
     }
 
     /** The target stalls until the mover releases the pause. A null limit selects the default. */
