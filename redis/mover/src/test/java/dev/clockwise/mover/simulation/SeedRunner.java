@@ -3,6 +3,7 @@ package dev.clockwise.mover.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import dev.clockwise.router.testing.BufferLeakCheck;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -12,14 +13,15 @@ import org.junit.jupiter.api.function.Executable;
 final class SeedRunner {
     private SeedRunner() {}
 
-    /** Asserts that {@code simulation} returns no violation for any of the seeds. */
+    /** Asserts that {@code simulation} returns no violation, and leaks no buffer, for any of the seeds. */
     static void assertNoViolations(LongStream seeds, LongFunction<List<?>> simulation) {
         assertAll(seeds.<Executable>mapToObj(seed -> () -> run(seed, simulation)));
     }
 
     private static void run(long seed, LongFunction<List<?>> simulation) {
         try {
-            assertThat(simulation.apply(seed)).isEmpty();
+            BufferLeakCheck.runChecked(
+                    "seed " + seed, () -> assertThat(simulation.apply(seed)).isEmpty());
         } catch (AssertionError | RuntimeException e) {
             String message = "replay it with -Dseed=" + seed + ": " + e;
             // Maven reports failures only after the whole class, which can take half an hour.

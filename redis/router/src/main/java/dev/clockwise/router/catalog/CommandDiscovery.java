@@ -152,7 +152,7 @@ public final class CommandDiscovery implements TableWatcher {
     }
 
     private void queryAgain(Node node, int attempt) {
-        if (queried.contains(Endpoint.of(node))) {
+        if (!loop.isClosed() && queried.contains(Endpoint.of(node))) {
             query(node, attempt);
         }
     }

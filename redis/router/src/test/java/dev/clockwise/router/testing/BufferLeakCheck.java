@@ -55,11 +55,30 @@ public final class BufferLeakCheck implements BeforeAllCallback, AfterAllCallbac
         if (isTopLevel(context)) {
             ResourceScope scope = testClassScope;
             testClassScope = UNCHECKED;
-            try {
+            requireReleased(scope);
+        }
+    }
+
+    /** Runs a part of a test, and fails at once if that part leaks. No other thread may allocate buffers meanwhile. */
+    public static void runChecked(String name, Runnable part) {
+        ResourceScope outer = testClassScope;
+        ResourceScope scope = new ResourceScope(name);
+        testClassScope = scope;
+        try {
+            part.run();
+        } finally {
+            testClassScope = outer;
+        }
+        requireReleased(scope);
+    }
+
+    private static void requireReleased(ResourceScope scope) {
+        try {
+            if (scope.hasOpenResources()) {
                 await().until(() -> !scope.hasOpenResources());
-            } catch (ConditionTimeoutException e) {
-                scope.close(); // throws Netty's leak report
             }
+        } catch (ConditionTimeoutException e) {
+            scope.close(); // throws Netty's leak report
         }
     }
 
