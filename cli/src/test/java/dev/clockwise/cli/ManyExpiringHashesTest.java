@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Moves many hashes that each lose a field faster than all of them can be copied. */
 @Tag("exhaustive")
@@ -29,9 +32,10 @@ class ManyExpiringHashesTest {
 
     private final FleetOperator operator = new FleetOperator(fleet);
 
+    /** The bandwidth makes one copy of all hashes take over a second on any machine. Valkey needs a command per field. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void refusalNamesTheCauseAndARemedyThatWorks(boolean toValkey) throws Exception {
+    @CsvSource({"false,8000000", "true,50000000"})
+    void refusalNamesTheCauseAndARemedyThatWorks(boolean toValkey, long bytesPerSecond) throws Exception {
         RedisServer source = fleet.add(RedisServer.start(OtherServers.redis8()));
         RedisServer target = fleet.add(RedisServer.start(toValkey ? OtherServers.valkey() : OtherServers.redis8()));
         fleet.writeTopology(Revision.of(Topology.of(TestFleet.node("a", source.port()))));
@@ -40,7 +44,9 @@ class ManyExpiringHashesTest {
                 client.ask("EVAL", FILL, "1", "h" + i);
             }
         }
-        String move = "move --yes --replace a=127.0.0.1:" + target.port();
+        FaultProxy link = fleet.add(FaultProxy.start(target.port()));
+        link.setFault(NetworkFault.slow(Duration.ZERO, bytesPerSecond));
+        String move = "move --yes --replace a=127.0.0.1:" + link.port();
 
         String refusal = operator.run(2, move + " --max-pause 500ms").err();
         assertThat(refusal).contains("hashes with expiring fields").doesNotContain("clients modify");

@@ -7,6 +7,7 @@ import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ExistingRedisTrialTest {
     private static final long MILLIS_BETWEEN_ROUNDS = 200;
+    private static final int MAX_SAMPLES = 3;
 
     private final List<Application> applications = new ArrayList<>();
     private final List<RedisServer> servers = new ArrayList<>();
@@ -96,7 +98,7 @@ class ExistingRedisTrialTest {
             application.verify();
         });
 
-        awaitUnderTraffic(startClockwise("assess", address(0), "--out=" + directory, "--seconds=" + assessSeconds));
+        String report = assess(assessSeconds);
         ChildProcess router = startClockwise("up", "--config=" + directory.resolve("server.yaml"));
         int routerPort = portIn(router.awaitLine("serving"));
         String admin = "--admin=http://127.0.0.1:" + portIn(router.awaitLine(".*http://"));
@@ -107,7 +109,9 @@ class ExistingRedisTrialTest {
             try (TestClient client = server.connect()) {
                 for (Map.Entry<String, Integer> prefix : spreadPrefixes.entrySet()) {
                     client.call("SELECT " + prefix.getValue());
-                    assertThat(client.call("KEYS " + prefix.getKey() + "*")).contains(prefix.getKey());
+                    assertThat(client.call("KEYS " + prefix.getKey() + "*"))
+                            .as(report)
+                            .contains(prefix.getKey());
                 }
             }
         }
@@ -120,6 +124,19 @@ class ExistingRedisTrialTest {
         move("--remove=second,third");
         switchApplicationsTo(directPort);
         assertThat(router.output()).noneMatch(line -> line.contains("rejected"));
+    }
+
+    /** Repeats a sample that a stall has cut short, because its gaps keep the keys of transactions together. */
+    private String assess(int seconds) throws Exception {
+        for (int samples = 1; ; samples++) {
+            String report = awaitUnderTraffic(
+                    startClockwise("assess", address(0), "--out=" + directory, "--seconds=" + seconds));
+            if (samples == MAX_SAMPLES || !report.contains("The sample was cut short")) {
+                return report;
+            }
+            Files.delete(directory.resolve("topology.yaml"));
+            Files.delete(directory.resolve("server.yaml"));
+        }
     }
 
     /** The throttle makes the copy phase last for several rounds. */

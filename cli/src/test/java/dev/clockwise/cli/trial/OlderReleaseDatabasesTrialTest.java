@@ -44,7 +44,9 @@ class OlderReleaseDatabasesTrialTest {
             oldRouter.kill();
             run(deployment, Deployment.clockwiseCommand(), raise).awaitSuccess();
 
-            deployment.startRouter("newer", ports.get(1), store, "").process().awaitLine("serving");
+            ChildProcess newRouter =
+                    deployment.startRouter("newer", ports.get(1), store, "").process();
+            newRouter.awaitLine("serving");
             callForAllKeys("SET k%d v", "+OK\r\n");
             run(deployment, older, "move --yes --force --remove n1 -t " + store).awaitLine(".*\"databases\"");
             run(deployment, older, "audit --remove --yes -t " + store).awaitLine(".*\"databases\"");
@@ -67,6 +69,10 @@ class OlderReleaseDatabasesTrialTest {
             try (TestClient client = new TestClient(ports.get(1))) {
                 assertThat(client.call("SELECT 1") + client.call("FLUSHDB")).isEqualTo("+OK\r\n+OK\r\n");
             }
+            // The router remembers for two minutes that a client has used the database.
+            newRouter.kill();
+            newRouter.restart();
+            newRouter.awaitLine("serving");
             deployment.startMove(store, "--databases", "1", "--patience", "10").awaitSuccess();
             oldRouter.restart();
             oldRouter.awaitLine("serving");
