@@ -7,7 +7,6 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -51,7 +50,7 @@ final class BigKeyPauses {
     /** The digests of the big keys that have made a hold fail. */
     private final Set<Long> keysOfFailedHolds = new HashSet<>();
 
-    /** The keys that have made two holds fail, by digest. They are paused before each further hold. */
+    /** The keys that have made two holds fail, by digest. They are paused once before each further hold. */
     private final Map<Long, BigKey> alwaysPaused = new LinkedHashMap<>();
 
     private int releases;
@@ -71,8 +70,12 @@ final class BigKeyPauses {
      * Pauses and copies modified big keys until the remaining changes fit in a short hold. Call this after a catch-up.
      */
     void copyDirtyBigKeys(Duration roundTrip) {
-        for (int pauses = 0; !keysToPause().isEmpty(); pauses++) {
-            List<BigKey> keys = slowest(withRoundTrip(keysToPause(), roundTrip));
+        Map<Long, BigKey> toPauseOnce = new LinkedHashMap<>(alwaysPaused);
+        for (int pauses = 0; !copier.dirtyBigKeys().isEmpty() || !toPauseOnce.isEmpty(); pauses++) {
+            List<BigKey> candidates =
+                    copier.dirtyBigKeys().isEmpty() ? List.copyOf(toPauseOnce.values()) : copier.dirtyBigKeys();
+            List<BigKey> keys = slowest(withRoundTrip(candidates, roundTrip));
+            keys.forEach(big -> toPauseOnce.remove(Revision.digest(big.key())));
             if (pauses == MAX_PAUSES) {
                 requireEffectivePauses();
                 throw releases == 0
@@ -87,15 +90,6 @@ final class BigKeyPauses {
             reportFullCopies(keys); // a reason can also arise during the pause
             catchUpOrRelease(Collections.max(List.of(MIN_CATCH_UP_TIME, waiter.elapsedSince(start))));
         }
-    }
-
-    private List<BigKey> keysToPause() {
-        if (!copier.dirtyBigKeys().isEmpty()) {
-            return copier.dirtyBigKeys();
-        }
-        return alwaysPaused.values().stream()
-                .filter(big -> paused.stream().noneMatch(key -> Arrays.equals(key, big.key())))
-                .toList();
     }
 
     /**

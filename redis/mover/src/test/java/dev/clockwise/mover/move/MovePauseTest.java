@@ -53,11 +53,20 @@ class MovePauseTest extends MoveFixture {
     }
 
     /** The key exists during each hold, but never when the mover catches up. */
-    @Test
-    void aBigKeyThatIsRecreatedBeforeEachHoldIsPaused() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBigKeyThatIsRecreatedBeforeEachHoldIsPausedOnce(boolean slowCatchUp) {
         String bigKey = unusedMovingKey(a, c);
+        String smallKey = unusedMovingKey(b, c);
         recreateAtEachHold(bigKey);
-        faults.put(Step.PAUSE, mover -> faults.remove(Step.SEAL));
+        faults.put(Step.PAUSE, mover -> {
+            faults.remove(Step.SEAL);
+            faults.put(Step.PAUSE, again -> {});
+            if (slowCatchUp) { // makes the mover release the pause
+                call(b, "RPUSH " + smallKey + " changed");
+                call(b, "CLIENT PAUSE 2000 WRITE");
+            }
+        });
         TopologySource deletingSource = (TopologySource) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {TopologySource.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("propose")
@@ -71,6 +80,8 @@ class MovePauseTest extends MoveFixture {
 
         assertThat(assertOutcome(Status.MOVED, outcome).notes())
                 .anyMatch(note -> note.contains(bigKey) && note.contains("will wait"));
+        assertThat(faults.remove(Step.PAUSE)).as("the fault for a second pause").isNotNull();
+        assertThat(call(c, "DEL " + smallKey)).isEqualTo(slowCatchUp ? ":1\r\n" : ":0\r\n");
         assertServes(threeNodes);
     }
 
