@@ -51,7 +51,7 @@ final class BigKeyPauses {
     private final Set<Long> keysOfFailedHolds = new HashSet<>();
 
     /** The keys that have made two holds fail, by digest. They are paused once before each further hold. */
-    private final Map<Long, BigKey> alwaysPaused = new LinkedHashMap<>();
+    private final Map<Long, BigKey> keysToPauseBeforeHold = new LinkedHashMap<>();
 
     private int releases;
 
@@ -70,7 +70,7 @@ final class BigKeyPauses {
      * Pauses and copies modified big keys until the remaining changes fit in a short hold. Call this after a catch-up.
      */
     void copyDirtyBigKeys(Duration roundTrip) {
-        Map<Long, BigKey> toPauseOnce = new LinkedHashMap<>(alwaysPaused);
+        Map<Long, BigKey> toPauseOnce = new LinkedHashMap<>(keysToPauseBeforeHold);
         for (int pauses = 0; !copier.dirtyBigKeys().isEmpty() || !toPauseOnce.isEmpty(); pauses++) {
             List<BigKey> candidates =
                     copier.dirtyBigKeys().isEmpty() ? List.copyOf(toPauseOnce.values()) : copier.dirtyBigKeys();
@@ -100,7 +100,7 @@ final class BigKeyPauses {
         for (BigKey big : copier.dirtyBigKeys()) {
             long digest = Revision.digest(big.key());
             if (!keysOfFailedHolds.add(digest)) {
-                alwaysPaused.put(digest, big);
+                keysToPauseBeforeHold.put(digest, big);
             }
         }
     }
