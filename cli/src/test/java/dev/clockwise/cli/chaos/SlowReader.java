@@ -12,10 +12,14 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * A client whose pipeline returns more than fits in its router's memory, and ends with a write, so that the replies must
  * be spooled. The client reads slowly, or stalls before it reads.
+ *
+ * <p>Replica reads need no spool, because the final write waits for them, so the router can repeat them. The stalling
+ * client therefore also begins its pipeline with a write, which keeps the reads on the primary.
  */
 final class SlowReader implements Fault {
 
@@ -71,10 +75,18 @@ final class SlowReader implements Fault {
 
     private void runPipeline() {
         try (TestClient client = Testbed.connect(router)) {
-            client.call("SETRANGE " + key + " " + (VALUE_BYTES - 1) + " x");
+            String write = "SETRANGE " + key + " " + (VALUE_BYTES - 1) + " x";
             List<String> commands = new ArrayList<>(Collections.nCopies(READS, "GET " + key));
             commands.add("DEL " + key);
-            RespCalls.sendAll(client, commands);
+            if (readsSteadily) {
+                client.call(write);
+                RespCalls.sendAll(client, commands);
+            } else {
+                RespCalls.sendAll(
+                        client,
+                        Stream.concat(Stream.of(write), commands.stream()).toList());
+                RespCalls.readReply(client);
+            }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(readsSteadily ? 0 : READS * MILLIS_PER_REPLY));
             for (int i = 0; i < commands.size(); i++) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(readsSteadily ? MILLIS_PER_REPLY : 0));
