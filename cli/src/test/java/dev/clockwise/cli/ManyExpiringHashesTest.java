@@ -32,7 +32,7 @@ class ManyExpiringHashesTest {
 
     private final FleetOperator operator = new FleetOperator(fleet);
 
-    /** The bandwidth limit keeps a fast machine from finishing the copy in time. Valkey needs a command per field. */
+    /** The bandwidth limit makes the copy exceed --max-pause, even on a fast machine. Valkey needs a command per field. */
     @ParameterizedTest
     @CsvSource({"false,8000000", "true,50000000"})
     void refusalNamesTheCauseAndARemedyThatWorks(boolean toValkey, long bytesPerSecond) throws Exception {

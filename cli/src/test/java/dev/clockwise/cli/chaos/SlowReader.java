@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  * A client whose pipeline returns more than fits in its router's memory, and ends with a write, so that the replies must
  * be spooled. The client reads slowly, or stalls before it reads.
  *
- * <p>Replica reads need no spool, because the final write waits for them, so the router can repeat them. The stalling
- * client therefore also begins its pipeline with a write, which keeps the reads on the primary.
+ * <p>If replicas serve the reads, the router delays the final write, and can drop and repeat the reads instead of
+ * spooling their replies. To reach the spool with any read policy, the stalled reader also begins its pipeline with a
+ * write, which keeps the reads on the primary.
  */
 final class SlowReader implements Fault {
 
