@@ -44,7 +44,7 @@
 
   <properties>
     <!-- The version of all modules. See "Releasing" in CONTRIBUTING.md. -->
-    <revision>1.4.0</revision>
+    <revision>2.0.0</revision>
 
     <lint.excluded>generated-sources/|generated-test-sources/</lint.excluded>
     <maven.compiler.release>17</maven.compiler.release>

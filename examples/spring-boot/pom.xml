@@ -17,7 +17,7 @@
     <dependency>
       <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-router-shaded</artifactId>
-      <version>1.4.0</version>
+      <version>2.0.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
