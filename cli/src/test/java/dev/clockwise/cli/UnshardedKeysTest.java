@@ -208,14 +208,6 @@ class UnshardedKeysTest {
         assertThat(operator.revision().topology().sharding()).isPresent();
     }
 
-    @Test
-    void aRouterThatWouldRejectTheFieldBlocksTheMove() throws Exception {
-        fleet.writeTopology(Revision.of(operator.revision().topology().withSharding(null)));
-        fleet.add(fleet.server("b").connect()).call("CLIENT SETNAME app/f1/0123abcd,version:1");
-        assertThat(operator.run(2, "move --yes --force --unsharded-node a").text())
-                .contains("rejects the field \"shardPrefixes\"");
-    }
-
     private static Stream<String> sessions() {
         return IntStream.range(0, KEYS).mapToObj(i -> "sess:" + i);
     }

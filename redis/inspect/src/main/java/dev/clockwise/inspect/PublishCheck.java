@@ -11,7 +11,6 @@ import dev.clockwise.inspect.client.Survey;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.RecentPlacements;
-import dev.clockwise.topology.document.Feature;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class PublishCheck {
     private static final int SAMPLE_KEYS = 1_000;
 
-    private final List<Feature> newFeatures;
     private final int databases;
     private final boolean addsDatabases;
     private final Topology current;
@@ -56,7 +54,6 @@ public final class PublishCheck {
     record Sample(int database, long scanned, long misplaced) {}
 
     public PublishCheck(Topology current, Topology next) {
-        newFeatures = Feature.introduced(current, next);
         databases = next.databases();
         addsDatabases = databases > current.databases();
         this.current = current;
@@ -65,7 +62,7 @@ public final class PublishCheck {
 
     /** Returns the nodes that a complete check connects to. Most changes need none. */
     public List<Node> nodesToAsk() {
-        if (concernsRouters()) {
+        if (addsDatabases) {
             return Stream.concat(activeServers(next), activeServers(current))
                     .distinct()
                     .toList();
@@ -100,7 +97,7 @@ public final class PublishCheck {
         List<Presence> routers = List.of();
         List<Sample> samples = new ArrayList<>();
         try {
-            if (concernsRouters()) {
+            if (addsDatabases) {
                 routers = Presence.parseAll(client.clients());
             }
             if (addsDatabases && current.nodes().contains(client.node())) {
@@ -155,17 +152,7 @@ public final class PublishCheck {
         return new Result(List.copyOf(routers), List.copyOf(servers), List.copyOf(risks), unchecked);
     }
 
-    private boolean concernsRouters() {
-        return addsDatabases || !newFeatures.isEmpty();
-    }
-
     private void checkRouter(Presence router, Set<String> refusals) {
-        for (Feature feature : newFeatures) {
-            if (!feature.isSupportedBy(router.router())) {
-                refusals.add("router " + router.router() + " runs an older release, which rejects the field \""
-                        + feature.field() + "\": upgrade or stop it first");
-            }
-        }
         if (addsDatabases && router.rerouteTtlMillis() > 0) {
             refusals.add("router " + router.router()
                     + " uses the reroute policy, which supports only one database: restart it without that policy");

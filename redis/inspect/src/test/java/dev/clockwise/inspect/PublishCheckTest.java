@@ -24,7 +24,6 @@ class PublishCheckTest {
     static Stream<Arguments> cases() {
         return Stream.of(
                 arguments("current router", A, withRouter(ROUTER, 0), ""),
-                arguments("older router", B, withRouter("r/0123abcd", 0), "router"),
                 arguments("rerouting router", A, withRouter(ROUTER, 1000), "router"),
                 arguments("own keys", A, withMisplacedKeys(0), ""),
                 arguments("misplaced keys", A, withMisplacedKeys(1), "risk"),

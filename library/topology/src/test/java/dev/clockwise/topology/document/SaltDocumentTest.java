@@ -36,21 +36,10 @@ class SaltDocumentTest {
         Topology salted = read("type: " + type + ", salt: '#1,\"'");
         assertThat(salted.rule()).isEqualTo(((NativeRule) plain.rule()).withSalt("#1,\""));
         assertThat(salted.placementFingerprint()).isNotEqualTo(plain.placementFingerprint());
-        assertThat(Feature.introduced(plain, salted)).containsExactly(Feature.SALT);
         for (DocumentFormat format : DocumentFormat.values()) {
             assertThat(TopologyDocument.parse(TopologyDocument.write(salted, format), "t." + format))
                     .isEqualTo(salted);
         }
-    }
-
-    @Test
-    void newPlacementsNeedFeatureLevelThree() {
-        assertThat(Feature.introduced(read("dialect: redis-rb"), read("dialect: redis-rb-5")))
-                .containsExactly(Feature.REDIS_RB_5);
-        assertThat(Feature.introduced(read("type: jump"), read("type: jumpback, salt: a")))
-                .containsExactly(Feature.SALT, Feature.JUMPBACK)
-                .noneMatch(feature -> feature.isSupportedBy("app/f2/0123abcd"))
-                .allMatch(feature -> feature.isSupportedBy(Feature.announce("app", "0123abcd")));
     }
 
     @ParameterizedTest

@@ -7,7 +7,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.ShardPrefix;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.Presence;
 import dev.clockwise.inspect.StoredRehearsal;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.router.node.NodeOptions;
@@ -18,7 +17,6 @@ import dev.clockwise.router.rehearsal.RehearsalSettings;
 import dev.clockwise.router.rehearsal.RehearsalState;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.resharding.RecentPlacements;
-import dev.clockwise.topology.document.Feature;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
@@ -135,18 +133,8 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
                 .map(RehearsalCheck::notRehearsed)
                 .ifPresent(findings::add);
         try {
-            List<Presence> routers = stored.routers();
-            if (routers.isEmpty()) {
+            if (stored.routers().isEmpty()) {
                 findings.add(notRehearsed("no router is connected, and only routers check traffic"));
-            }
-            List<String> older = routers.stream()
-                    .map(Presence::router)
-                    .filter(router -> !Feature.isRehearsingRelease(router))
-                    .distinct()
-                    .toList();
-            if (!older.isEmpty()) {
-                findings.add(notRehearsed(
-                        "routers of older releases record nothing (" + Formatting.list(older, MAX_LISTED) + ")"));
             }
         } catch (MoveException e) {
             findings.add(notRehearsed("the routers could not be listed (" + e.getMessage() + ")"));

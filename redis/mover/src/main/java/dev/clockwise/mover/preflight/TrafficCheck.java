@@ -17,7 +17,6 @@ import dev.clockwise.inspect.traffic.Operation.Kind;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.RecentPlacements;
-import dev.clockwise.topology.document.Feature;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
@@ -157,10 +156,10 @@ public final class TrafficCheck {
         }
     }
 
-    /** MONITOR does not show a command that is already blocked. Routers since 1.3 resend it if it is unblocked. */
+    /** MONITOR does not show a command that is already blocked. Only a router resends it if it is unblocked. */
     private void resendBlockedCommands(BlockingNodeClient server) {
         blocked.forEach((address, id) -> {
-            if (Feature.SHARD_PREFIXES.isSupportedBy(processes.getOrDefault(address, "")) && unblocked.add(id)) {
+            if (!processes.getOrDefault(address, "").isEmpty() && unblocked.add(id)) {
                 CompletableFuture<?> unused =
                         server.async().execute("CLIENT", "UNBLOCK", id, "ERROR").thenRun(() -> blocked.remove(address));
             }

@@ -1,9 +1,9 @@
 package dev.clockwise.router.node;
 
-import dev.clockwise.topology.document.Feature;
 import dev.clockwise.topology.secret.ClientTls;
 import dev.clockwise.topology.secret.Credential;
 import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.reply.Release;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -70,7 +70,7 @@ public record NodeOptions(
      */
     public static NodeOptions of(String routerName) {
         return new NodeOptions(
-                Feature.announce(routerName, PROCESS_ID),
+                Release.announce(routerName, PROCESS_ID),
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(5),
                 Duration.ofMillis(50),

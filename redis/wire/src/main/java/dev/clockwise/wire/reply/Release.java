@@ -1,0 +1,29 @@
+package dev.clockwise.wire.reply;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The release of a Clockwise process, as announced in the names of its connections: {@code NAME/fLEVEL/ID}. The level
+ * rises by one with each major or minor release.
+ */
+public final class Release {
+    /** The major and minor version that has {@link #LEVEL}. */
+    public static final String CURRENT = "2.0";
+
+    private static final int LEVEL = 5;
+    private static final Pattern PROCESS_NAME = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
+
+    private Release() {}
+
+    /** Returns a process name that announces this release. */
+    public static String announce(String name, String processId) {
+        return name + "/f" + LEVEL + "/" + processId;
+    }
+
+    /** Returns a negative number, zero or a positive number if the process runs an older, this or a newer release. */
+    public static int compareToCurrent(String processName) {
+        Matcher announced = PROCESS_NAME.matcher(processName);
+        return announced.matches() ? Integer.compare(Integer.parseInt(announced.group(1)), LEVEL) : -1;
+    }
+}
