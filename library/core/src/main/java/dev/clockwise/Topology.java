@@ -31,6 +31,7 @@ public final class Topology {
     private final @Nullable Sharding sharding;
     private final int replicas;
     private final int databases;
+    private final boolean cache;
     private final List<Node> nodes;
 
     private Topology(
@@ -39,12 +40,14 @@ public final class Topology {
             @Nullable Sharding sharding,
             int replicas,
             int databases,
+            boolean cache,
             List<Node> nodes) {
         this.epoch = epoch;
         this.rule = rule;
         this.sharding = sharding;
         this.replicas = replicas;
         this.databases = databases;
+        this.cache = cache;
         this.nodes = nodes;
     }
 
@@ -78,7 +81,7 @@ public final class Topology {
                         + " was given twice): rename or drop one");
             }
         }
-        return new Topology(1, rule, null, 1, 1, List.copyOf(sorted));
+        return new Topology(1, rule, null, 1, 1, false, List.copyOf(sorted));
     }
 
     /**
@@ -95,7 +98,7 @@ public final class Topology {
         List<Node> updated = new ArrayList<>(nodes.size() + 1);
         updated.addAll(nodes);
         updated.add(-binarySearch(node.id()) - 1, node);
-        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, cache, List.copyOf(updated)));
     }
 
     /** Returns a copy with a node of weight 1 added; see {@link #plus(Node)}. */
@@ -111,7 +114,7 @@ public final class Topology {
     public Topology minus(String id) {
         List<Node> updated = new ArrayList<>(nodes);
         updated.remove(requireIndex(id));
-        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, cache, List.copyOf(updated)));
     }
 
     /**
@@ -122,7 +125,7 @@ public final class Topology {
     public Topology with(Node node) {
         List<Node> updated = new ArrayList<>(nodes);
         updated.set(requireIndex(node.id()), node);
-        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, List.copyOf(updated)));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, cache, List.copyOf(updated)));
     }
 
     /**
@@ -131,12 +134,12 @@ public final class Topology {
      * @throws IllegalArgumentException if two nodes have the same id
      */
     public Topology withRuleAndNodes(PlacementRule rule, Collection<Node> nodes) {
-        return new Topology(epoch, rule, sharding, replicas, databases, of(rule, nodes).nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, cache, of(rule, nodes).nodes);
     }
 
     /** Returns a copy with the given rule and the epoch incremented. */
     public Topology withRule(PlacementRule rule) {
-        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, nodes));
+        return withNextEpoch(new Topology(epoch, rule, sharding, replicas, databases, cache, nodes));
     }
 
     /**
@@ -151,7 +154,7 @@ public final class Topology {
             throw new IllegalArgumentException(
                     "replicas must be from 1 to " + MAX_REPLICAS + " (was " + replicas + ")");
         }
-        return new Topology(nextEpoch(), rule, sharding, replicas, databases, nodes);
+        return new Topology(nextEpoch(), rule, sharding, replicas, databases, cache, nodes);
     }
 
     /**
@@ -166,14 +169,19 @@ public final class Topology {
             throw new IllegalArgumentException(
                     "databases must be from 1 to " + MAX_DATABASES + " (was " + databases + ")");
         }
-        return new Topology(epoch, rule, sharding, replicas, databases, nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, cache, nodes);
+    }
+
+    /** Returns a copy with the given value of {@link #isCache}. No key changes its owner, so the epoch is unchanged. */
+    public Topology withCache(boolean cache) {
+        return new Topology(epoch, rule, sharding, replicas, databases, cache, nodes);
     }
 
     /**
      * Returns a copy that shards only certain keys, or all keys if {@code sharding} is null. The epoch is unchanged.
      */
     public Topology withSharding(@Nullable Sharding sharding) {
-        return new Topology(epoch, rule, sharding, replicas, databases, nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, cache, nodes);
     }
 
     /**
@@ -185,11 +193,11 @@ public final class Topology {
         if (epoch < 0) {
             throw new IllegalArgumentException("epoch must be 0 or more (was " + epoch + ")");
         }
-        return new Topology(epoch, rule, sharding, replicas, databases, nodes);
+        return new Topology(epoch, rule, sharding, replicas, databases, cache, nodes);
     }
 
     private Topology withNextEpoch(Topology changed) {
-        return new Topology(nextEpoch(), changed.rule, sharding, replicas, databases, changed.nodes);
+        return new Topology(nextEpoch(), changed.rule, sharding, replicas, databases, cache, changed.nodes);
     }
 
     /**
@@ -230,6 +238,14 @@ public final class Topology {
         return databases;
     }
 
+    /**
+     * Returns whether misses and stale values are acceptable, so that routers and commands let keys change their owners
+     * without being moved. This never covers unsharded keys or a replicated fleet. The default is false.
+     */
+    public boolean isCache() {
+        return cache;
+    }
+
     /** Returns all nodes, including drained ones, sorted by id. */
     public List<Node> nodes() {
         return nodes;
@@ -260,6 +276,9 @@ public final class Topology {
         Fingerprint.Builder fields = ruleFields("clockwise-document-1", rule.allOptions());
         if (databases > 1) {
             fields.add("databases=" + databases);
+        }
+        if (cache) {
+            fields.add("cache");
         }
         for (Node node : nodes) {
             addNodeFields(fields, node).add(node.address());
@@ -331,7 +350,8 @@ public final class Topology {
     }
 
     /**
-     * Returns whether {@code other} has the same epoch, rule, sharding, replication factor, database count and nodes.
+     * Returns whether {@code other} has the same epoch, rule, sharding, replication factor, database count, cache
+     * setting and nodes.
      */
     @Override
     public boolean equals(Object other) {
@@ -347,6 +367,7 @@ public final class Topology {
     public boolean equalsIgnoringEpoch(Topology other) {
         return replicas == other.replicas
                 && databases == other.databases
+                && cache == other.cache
                 && rule.equals(other.rule)
                 && Objects.equals(sharding, other.sharding)
                 && nodes.equals(other.nodes);

@@ -179,7 +179,10 @@ final class MoveTargetOptions {
             // The routers read the files that the URI names, and their working directories differ.
             String uri = RouterRegistration.withAbsolutePaths(documents.get(1).withSecrets());
             return new NamedTopology(
-                    ClusterAddress.parse(uri).toString(), before.revision().then(ClusterReference.topology(uri)));
+                    ClusterAddress.parse(uri).toString(),
+                    before.revision()
+                            .then(ClusterReference.topology(uri)
+                                    .withCache(before.topology().isCache())));
         }
         if (!documents.isEmpty()) {
             NamedTopology draft = NamedTopology.read(documents.get(1));

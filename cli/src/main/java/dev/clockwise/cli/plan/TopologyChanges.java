@@ -70,6 +70,7 @@ final class TopologyChanges {
         if (before.databases() != after.databases()) {
             changes.add(new Change(null, "databases", "" + before.databases(), "" + after.databases()));
         }
+        addIfChanged(changes, null, "cache", "" + before.isCache(), "" + after.isCache());
         Function<Sharding, String> prefixes = sharding -> sharding.allPrefixes().stream()
                 .map(prefix -> prefix.isPlainAscii() ? prefix.toString() : ShardingFormat.quoted(prefix))
                 .toList()

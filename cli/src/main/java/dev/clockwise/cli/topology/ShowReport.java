@@ -66,7 +66,8 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 + topology.rule().type()
                 + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")")
                 + (topology.replicas() > 1 ? ", " + Formatting.copies(topology.replicas()) : "")
-                + (topology.databases() > 1 ? ", " + topology.databases() + " databases" : ""));
+                + (topology.databases() > 1 ? ", " + topology.databases() + " databases" : "")
+                + (topology.isCache() ? ", cache" : ""));
         topology.sharding().ifPresent(sharding -> terminal.println(sharding.toString()));
         TextTable table = new TextTable("NODE", ">WEIGHT", "ZONE", "ADDRESS");
         for (Node node : topology.nodes()) {
@@ -93,6 +94,7 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .array("options", TopologyDocument.options(topology.rule()), json::text)
                 .number("replicas", topology.replicas())
                 .number("databases", topology.databases())
+                .bool("cache", topology.isCache())
                 .sharding(topology)
                 .text("placementFingerprint", topology.placementFingerprint().toString())
                 .objects(

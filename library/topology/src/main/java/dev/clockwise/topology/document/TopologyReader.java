@@ -35,13 +35,15 @@ final class TopologyReader {
             "placement",
             "replicas",
             "databases",
+            "cache",
             "nodes",
             "state",
             "next",
             "deadline",
             "held",
             ReplicationFormat.FIELD);
-    private static final List<String> NEXT_FIELDS = List.of("epoch", "placement", "replicas", "databases", "nodes");
+    private static final List<String> NEXT_FIELDS =
+            List.of("epoch", "placement", "replicas", "databases", "cache", "nodes");
 
     private final ValueReader values;
     private final Map<String, Place> seenFields = new LinkedHashMap<>();
@@ -57,6 +59,7 @@ final class TopologyReader {
     private long epoch = 1;
     private int replicas = 1;
     private int databases = 1;
+    private boolean cache;
 
     private @Nullable Long version;
     private Revision.State state = Revision.State.PLAIN;
@@ -155,6 +158,7 @@ final class TopologyReader {
             case "placement" -> readPlacement(values.read().mapping("placement"));
             case "replicas" -> replicas = (int) values.read().integer("replicas", 1, Topology.MAX_REPLICAS);
             case "databases" -> databases = (int) values.read().integer("databases", 1, Topology.MAX_DATABASES);
+            case "cache" -> cache = values.read().truth("cache");
             default -> readNodes(values.next());
         }
     }
@@ -216,6 +220,7 @@ final class TopologyReader {
         Topology topology = Topology.of(rule, nodeList)
                 .withReplicas(replicas)
                 .withDatabases(databases)
+                .withCache(cache)
                 .withSharding(sharding)
                 .withEpoch(epoch);
         findDatabaseConflict(topology).ifPresent(conflict -> {

@@ -55,6 +55,9 @@ final class TopologyWriter {
         if (topology.databases() > 1) { // releases before 1.3 reject the field
             header.number("databases", topology.databases());
         }
+        if (topology.isCache()) { // release 1.4 rejects the field
+            header.raw("cache", "true");
+        }
         boolean empty = topology.nodes().isEmpty();
         if (format == DocumentFormat.YAML) {
             header.lines().forEach(line -> out.append(line).append('\n'));
