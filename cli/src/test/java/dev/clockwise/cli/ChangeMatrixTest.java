@@ -1,0 +1,283 @@
+package dev.clockwise.cli;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import dev.clockwise.Node;
+import dev.clockwise.Topology;
+import dev.clockwise.mover.move.Step;
+import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.wire.reply.Release;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs each command that changes a topology into each hazard, on real servers, without and with {@code --force}. */
+@Tag("long")
+class ChangeMatrixTest {
+    private static final List<String> COMMANDS = List.of("move", "plan", "apply", "rollback", "recover");
+
+    /**
+     * A command proceeds ({@code ok}), needs {@code --force} ({@code force}), or is refused even then ({@code never}).
+     * The last column matches the reason that it gives.
+     */
+    private static final String MATRIX = """
+            hazard                   move   plan   apply  rollback recover reason
+            none                     ok     ok     ok     ok       ok      -
+            store-behind-fence       never  never  never  never    never   seen a newer topology
+            store-behind-router      never  never  never  never    force   seen a newer topology
+            move-in-progress         ok     force  force  force    -       a move is in progress
+            running-cleanup          -      never  never  never    -       still deleting keys
+            invalid-address          never  force  force  ok       -       address
+            needless-movement        ok     force  force  force    -       did not change
+            fewer-databases          ok     never  never  never    -       lowering databases
+            missing-database         never  never  never  never    -       SELECT|databases
+            foreign-database         force  force  force  force    -       keys that other nodes own
+            unchecked-database       never  force  force  force    -       could not check a server
+            rerouting-router         never  never  never  never    -       reroute policy
+            into-cluster             -      -      force  force    -       without their keys
+            swapped-addresses        -      force  force  force    -       would pass to other nodes
+            replicated-owners        ok     never  never  -        -       only a move may change
+            replicated-edit          never  -      -      -        never   does not match
+            replicated-new-server    ok     force  force  force    -       do not trust a copy
+            replicated-left-server   -      -      -      -        force   still at the former address
+            dead-server-removed      never  ok     ok     ok       -       no-answer
+            foreign-keys             force  -      -      -        -       new to this fleet and not empty
+            """;
+
+    @RegisterExtension
+    private final TestFleet fleet = new TestFleet();
+
+    private final FleetOperator operator = new FleetOperator(fleet);
+    private String command = "";
+    private String commandLine = "";
+
+    static Stream<Arguments> cells() {
+        return MATRIX.lines()
+                .skip(1)
+                .map(line -> line.split(" +", COMMANDS.size() + 2))
+                .flatMap(row -> IntStream.range(0, COMMANDS.size())
+                        .filter(column -> !row[column + 1].equals("-"))
+                        .mapToObj(column ->
+                                arguments(row[0], COMMANDS.get(column), row[column + 1], row[row.length - 1])));
+    }
+
+    @ParameterizedTest(name = "{0}, {1}: {2}")
+    @MethodSource("cells")
+    void hazardStopsTheCommandUnlessForceOverridesIt(String hazard, String verb, String expected, String reason)
+            throws Exception {
+        command = verb;
+        operator.startNodes(3, 1);
+        if (verb.equals("recover") || hazard.startsWith("replicated")) {
+            operator.run(0, "move --yes --replicas 2");
+        }
+        arrange(hazard);
+        Revision before = operator.revision();
+
+        CommandRun plain = run("");
+        String outcome = "ok";
+        if (plain.code() != 0) {
+            assertThat(plain.text() + plain.err()).as(hazard + ", " + verb).containsPattern(reason);
+            assertThat(operator.revision()).isEqualTo(before);
+            outcome = run(" --force").code() == 0 ? "force" : "never";
+        }
+
+        assertThat(outcome).as("%s, %s: %s", hazard, verb, plain.err()).isEqualTo(expected);
+        assertThat(operator.revision().equals(before)).isEqualTo(expected.equals("never"));
+    }
+
+    private CommandRun run(String force) {
+        return CommandRun.of((commandLine + force + " -t " + fleet.topologyFile()).split(" ", -1));
+    }
+
+    private void arrange(String hazard) throws Exception {
+        switch (hazard) {
+            case "none" -> requestHarmlessChange();
+            case "store-behind-fence" -> {
+                requestHarmlessChange();
+                try (var client = fleet.server("a").connect()) {
+                    client.ask("SET", Fence.KEY, Fence.encode(99, "run"));
+                }
+            }
+            case "store-behind-router" -> {
+                requestHarmlessChange();
+                connect(Release.announce("app", "0123abcd") + ",version:99");
+            }
+            case "move-in-progress" -> {
+                requestHarmlessChange();
+                publish(operator.revision().thenCopying(topology().minus("c")));
+                refreshDraft();
+            }
+            case "running-cleanup" -> {
+                operator.killMove("--remove c", Step.REMOVE, topology -> topology.minus("c"));
+                requestHarmlessChange();
+                connect("clockwise:mover:1/0123abcd");
+            }
+            case "invalid-address" -> {
+                fleet.callAllNodes("FLUSHALL");
+                requestAddress("a", "http://127.0.0.1:1");
+            }
+            case "needless-movement" -> {
+                fleet.callAllNodes("FLUSHALL");
+                request("--placement modulo", topology -> topology.withRule(ModuloRule.NATIVE));
+            }
+            case "fewer-databases" -> {
+                if (!command.equals("rollback")) {
+                    publish(operator.revision().then(topology().withDatabases(2)));
+                }
+                request("--databases 1", topology -> topology.withDatabases(1));
+                publish(operator.revision().then(topology().withDatabases(2)));
+                refreshDraft();
+            }
+            case "missing-database" -> requestDatabases(17);
+            case "foreign-database" -> {
+                requestDatabases(2);
+                try (var client = fleet.server("a").connect()) {
+                    client.call("SELECT 1");
+                    client.call("SET " + keyOf("b") + " x");
+                }
+            }
+            case "unchecked-database" -> {
+                requestDatabases(2);
+                fleet.kill("a");
+            }
+            case "rerouting-router" -> {
+                requestDatabases(2);
+                connect(Release.announce("app", "0123abcd") + ",serves:changing,version:1,stand-in:1000,at:0");
+            }
+            case "into-cluster" ->
+                request(
+                        "",
+                        topology -> Topology.of(Node.of("cluster")
+                                .withAddress("cluster://127.0.0.1:"
+                                        + fleet.server("a").port())));
+            case "swapped-addresses" -> {
+                Node a = node("a");
+                Node b = node("b");
+                request(
+                        "--address a=" + b.address() + ",b=" + a.address(),
+                        topology -> topology.with(a.withAddress(b.address())).with(b.withAddress(a.address())));
+            }
+            case "replicated-owners" -> requestWeight();
+            case "replicated-edit" -> {
+                requestHarmlessChange();
+                Revision edited = operator.revision().then(topology().with(node("a").withWeight(BigDecimal.TEN)));
+                fleet.writeTopology(edited);
+            }
+            case "replicated-new-server" -> requestNewServer();
+            case "replicated-left-server" -> {
+                requestHarmlessChange();
+                operator.run(0, "plan --apply --force --address b=" + address(fleet.startNode("new")));
+            }
+            case "dead-server-removed" -> {
+                request("--remove c", topology -> topology.minus("c"));
+                fleet.kill("c");
+            }
+            case "foreign-keys" -> {
+                requestNewServer();
+                FleetOperator.keys().forEach(key -> fleet.callNode("new", "SET other-" + key + " x"));
+            }
+            default -> throw new AssertionError(hazard);
+        }
+    }
+
+    /** Requests a change that moves no key. For {@code recover}, restarts a server instead. */
+    private void requestHarmlessChange() throws Exception {
+        if (command.equals("recover")) {
+            fleet.restart("c");
+        }
+        Node drained = fleet.startNode("spare").withWeight(BigDecimal.ZERO);
+        request("--add spare=0 --address spare=" + address(drained), topology -> topology.plus(drained));
+    }
+
+    private void requestWeight() throws IOException {
+        request("--weight a=2", topology -> topology.with(node("a").withWeight(BigDecimal.valueOf(2))));
+    }
+
+    private void requestDatabases(int count) throws IOException {
+        request("--databases " + count, topology -> topology.withDatabases(count));
+    }
+
+    private void requestNewServer() throws Exception {
+        requestAddress("a", address(fleet.startNode("new")));
+    }
+
+    private void requestAddress(String id, String address) throws IOException {
+        request("--address " + id + "=" + address, topology -> topology.with(node(id).withAddress(address)));
+    }
+
+    /** Expresses one change for the command under test: as options, as a draft, or as an earlier version. */
+    private void request(String options, UnaryOperator<Topology> change) throws IOException {
+        Topology current = topology();
+        Revision target = operator.revision().then(change.apply(current));
+        Files.writeString(draft(), TopologyDocument.write(target, DocumentFormat.YAML));
+        commandLine = switch (command) {
+            case "move" -> "move --yes " + options;
+            case "plan" -> "plan --apply " + options;
+            case "apply" -> "topology apply " + draft();
+            case "rollback" -> "topology rollback --yes " + target.version();
+            default -> "recover --yes";
+        };
+        if (command.equals("rollback")) {
+            publish(target);
+            publish(target.then(current));
+        }
+    }
+
+    /** Gives the draft the next version number, after the arrangement has published others. */
+    private void refreshDraft() throws IOException {
+        Revision draft = operator.revision().then(TopologyDocument.read(draft()));
+        Files.writeString(draft(), TopologyDocument.write(draft, DocumentFormat.YAML));
+    }
+
+    private void publish(Revision next) {
+        try (TopologySource source = TopologySource.open(fleet.topologyFile())) {
+            source.propose(next.version() - 1, next, "test").toCompletableFuture().join();
+        }
+    }
+
+    /** Opens a connection to server a that has the name of a router's or a mover's. */
+    private void connect(String name) throws IOException {
+        fleet.add(fleet.server("a").connect()).call("CLIENT SETNAME " + name);
+    }
+
+    private String keyOf(String id) {
+        return FleetOperator.keys()
+                .filter(key -> operator.holders(key).contains(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Path draft() {
+        return fleet.folder().resolve("draft.yaml");
+    }
+
+    private Topology topology() {
+        return operator.revision().topology();
+    }
+
+    private Node node(String id) {
+        return topology().node(id).orElseThrow();
+    }
+
+    private static String address(Node node) {
+        return requireNonNull(node.address());
+    }
+}
