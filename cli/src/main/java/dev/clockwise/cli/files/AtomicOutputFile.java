@@ -1,6 +1,7 @@
 package dev.clockwise.cli.files;
 
 import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.topology.file.DurableRename;
 import dev.clockwise.topology.file.FilePermissions;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -84,7 +85,7 @@ public final class AtomicOutputFile implements AutoCloseable {
         }
     }
 
-    /** Flushes the content and renames the temporary file to the target. */
+    /** Syncs the content to the disk, and renames the temporary file to the target. */
     public void commit() {
         try {
             out.close();
@@ -92,7 +93,7 @@ public final class AtomicOutputFile implements AutoCloseable {
                 if (Files.exists(resolvedTarget)) {
                     FilePermissions.copy(resolvedTarget, tempFile);
                 }
-                Files.move(
+                DurableRename.move(
                         tempFile, resolvedTarget, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.files;
 
 import dev.clockwise.topology.document.DocumentFile;
+import dev.clockwise.topology.file.DurableRename;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -29,7 +30,8 @@ public final class CommentBackup {
         String name = file.getFileName() + ".version-" + version;
         Path backup = Files.write(Files.createTempFile(file.resolveSibling("."), name + "-", ""), text);
         try {
-            return Files.move(backup, file.resolveSibling(name));
+            DurableRename.move(backup, file.resolveSibling(name));
+            return file.resolveSibling(name);
         } catch (FileAlreadyExistsException e) {
             return backup;
         }

@@ -3,11 +3,11 @@ package dev.clockwise.mover.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.router.cluster.ClusterAddress;
+import dev.clockwise.topology.file.DurableRename;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,12 +60,6 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
         lines.addAll(goal.toLines());
         lines.add(done ? DONE : BEGUN);
         Files.createDirectories(file.toAbsolutePath().getParent());
-        Path tempFile = Files.write(
-                Path.of(file + ".new"),
-                lines,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
-        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableRename.move(Files.write(Path.of(file + ".new"), lines), file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -2,12 +2,14 @@ package dev.clockwise.mover.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.testkit.SyncedFiles;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +21,13 @@ class ClusterMoveRecordTest {
                         .change())
                 .isEqualTo(new WeightChange(
                         Map.of("b:1", new BigDecimal("1.5")), List.of("d:1", "c:1"), Map.of("a:1", BigDecimal.ZERO)));
+    }
+
+    @Test
+    @Tag("long")
+    void recordIsSyncedBeforeItsRenameAndItsDirectoryAfterward(@TempDir Path folder) throws IOException {
+        assertThat(SyncedFiles.during(folder, () -> roundTrip(folder, "--reverse")))
+                .containsExactly(folder.resolve("cluster.move.new"), folder);
     }
 
     private static SlotGoal roundTrip(Path folder, String request) throws IOException {
