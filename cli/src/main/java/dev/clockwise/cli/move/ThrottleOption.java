@@ -36,7 +36,7 @@ final class ThrottleOption {
             }
             switch (matcher.group(2)) {
                 case "ms" -> delay = Duration.ofNanos(Math.round(number * 1e6));
-                case "MB/s" -> bytesPerSecond = Math.round(number * 1e6);
+                case "MB/s" -> bytesPerSecond = Math.round(number * (1 << 20));
                 default -> keysPerSecond = (long) Math.ceil(number);
             }
         }

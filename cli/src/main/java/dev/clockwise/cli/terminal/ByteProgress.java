@@ -38,15 +38,12 @@ public final class ByteProgress implements AutoCloseable {
     }
 
     private void show() {
-        String size =
-                totalBytes > 0 ? doneBytes * 100 / totalBytes + " % of " + megabytes(totalBytes) : megabytes(doneBytes);
+        String size = totalBytes > 0
+                ? doneBytes * 100 / totalBytes + " % of " + Formatting.bytes(totalBytes)
+                : Formatting.bytes(doneBytes);
         terminal.error().print("\r" + label + ": " + size + "\u001b[K");
         terminal.error().flush();
         shown = true;
-    }
-
-    private static String megabytes(long bytes) {
-        return Formatting.count((bytes + 500_000) / 1_000_000) + " MB";
     }
 
     @Override

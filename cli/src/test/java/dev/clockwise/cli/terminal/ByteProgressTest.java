@@ -47,9 +47,9 @@ class ByteProgressTest {
     @Test
     void terminalLineIsUpdatedAndErased() {
         assertThat(progressOutput(true, 0.5))
-                .isEqualTo("\rreading keys: 33 % of 60 MB\u001b[K\rreading keys: 50 % of 60 MB\u001b[K"
-                        + "\rreading keys: 66 % of 60 MB\u001b[K\rreading keys: 83 % of 60 MB\u001b[K"
-                        + "\rreading keys: 100 % of 60 MB\u001b[K\r\u001b[K");
+                .isEqualTo("\rreading keys: 33 % of 57.2 MiB\u001b[K\rreading keys: 50 % of 57.2 MiB\u001b[K"
+                        + "\rreading keys: 66 % of 57.2 MiB\u001b[K\rreading keys: 83 % of 57.2 MiB\u001b[K"
+                        + "\rreading keys: 100 % of 57.2 MiB\u001b[K\r\u001b[K");
     }
 
     @Test
