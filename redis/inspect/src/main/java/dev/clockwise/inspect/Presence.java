@@ -7,6 +7,7 @@ import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A router's announcement, on one node, of the topology it serves. It is encoded in a connection name, so it can be
- * read with {@code CLIENT LIST} and disappears when the router exits.
+ * read with {@code CLIENT LIST} and disappears when the router exits. Routers of two releases compare these records
+ * during an upgrade, so further facts belong in {@link RouterDetails}.
  *
  * @param router the name that the router uses for its other connections
  * @param role the result of {@link #roleOf} for this node, or {@link #CHANGING} or {@link #UNREPORTED}
  * @param rerouteTtlMillis the TTL of keys that the router writes to fallback nodes; 0 if it does not reroute
- * @param addressDigest a digest of the hosts and ports of all its nodes
+ * @param addressDigest the result of {@link #digestAddresses}, or only its short hash if the router has announced no
+ *     details; compare it with {@link #hasAddresses}
  * @param canPublish whether the router may publish a topology; null if unknown
  * @param supportsReplication whether the router can serve a replicated topology
  */
@@ -60,7 +63,7 @@ public record Presence(
         return roleOf(layoutOf(topology), node);
     }
 
-    /** Returns the part of the role that all nodes share. With one database, it must match that of older releases. */
+    /** Returns the part of the role that all nodes share. */
     static String layoutOf(Topology topology) {
         return topology.placementFingerprint() + (topology.databases() == 1 ? "" : "/" + topology.databases());
     }
@@ -70,12 +73,26 @@ public record Presence(
                 .toString();
     }
 
-    /** Returns a digest of the node addresses. Passwords are excluded, because other clients can read the digest. */
+    /**
+     * Returns a digest of the nodes' hosts and ports. Passwords are excluded, because other clients can read the digest.
+     * It starts with the short hash of a presence record, which similar addresses can share.
+     */
     public static String digestAddresses(Topology topology) {
-        return Integer.toHexString(topology.nodes().stream()
-                .map(NodeClientFactory::hostAndPort)
-                .toList()
-                .hashCode());
+        List<String> addresses =
+                topology.nodes().stream().map(NodeClientFactory::hostAndPort).toList();
+        return Integer.toHexString(addresses.hashCode()) + "-"
+                + UUID.nameUUIDFromBytes(String.join(" ", addresses).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns whether the router's addresses match a digest. If either is only a short hash, that decides. */
+    public boolean hasAddresses(String digest) {
+        return addressDigest.equals(digest)
+                || addressDigest.equals(shortHashOf(digest))
+                || shortHashOf(addressDigest).equals(digest);
+    }
+
+    private static String shortHashOf(String digest) {
+        return digest.split("-", 2)[0];
     }
 
     /** Returns whether a connection has been idle for too long to prove that its router is alive. */
@@ -99,6 +116,11 @@ public record Presence(
     public static List<Presence> parseAll(List<ClientEntry> clients) {
         List<Presence> records = new ArrayList<>();
         Map<String, Long> versionsWithoutRecord = new LinkedHashMap<>();
+        // The two connections are renamed separately, so a digest counts only if its short hash is the record's.
+        Map<List<String>, String> digests = new HashMap<>();
+        for (RouterDetails details : RouterDetails.parseAll(clients)) {
+            digests.put(List.of(details.router(), shortHashOf(details.addressDigest())), details.addressDigest());
+        }
         for (ClientEntry client : clients) {
             ClientName clientName = client.name();
             Matcher name = NAME.matcher(clientName.owner());
@@ -111,7 +133,7 @@ public record Presence(
                         name.group(2),
                         Long.parseUnsignedLong(name.group(3)),
                         Long.parseLong(name.group(4)),
-                        name.group(5),
+                        digests.getOrDefault(List.of(name.group(1), name.group(5)), name.group(5)),
                         name.group(6) == null ? null : name.group(6).equals("writes"),
                         name.group(7) != null));
             } else if (!clientName.isMover()) {
@@ -127,7 +149,7 @@ public record Presence(
 
     public String toClientName() {
         return router + ",serves:" + role + ",version:" + version + ",stand-in:" + rerouteTtlMillis + ",at:"
-                + addressDigest
+                + shortHashOf(addressDigest)
                 + (canPublish == null ? "" : canPublish ? ",store:writes" : ",store:reads")
                 + (supportsReplication ? ",can:replicate" : "");
     }

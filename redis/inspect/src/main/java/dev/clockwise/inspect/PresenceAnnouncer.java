@@ -8,7 +8,6 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.wire.reply.ClientName;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +30,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Announces the topology that this router serves on every node, as a {@link Presence} record, so that an audit does not
- * delete keys based on a different topology. Uses one idle connection per node. Also passes the other routers' records
- * to {@link TopologyMismatchDetector}. All state is confined to one event loop.
+ * delete keys based on a different topology. Uses two idle connections per node: one for that record, and one for the
+ * {@link RouterDetails}. Also passes the other routers' records to {@link TopologyMismatchDetector}. All state is confined to one event loop.
  */
 public final class PresenceAnnouncer implements AutoCloseable {
-    /** Ends the name of one connection of a router that splits transactions. Older releases ignore that name. */
-    public static final String SPLITS_TRANSACTIONS = ",transactions:split";
-
-    /**
-     * Precedes the highest database that a client has selected, at the end of the name of one connection. That connection
-     * exists only while the database is above 0. Older releases ignore its name.
-     */
-    public static final String HIGHEST_DATABASE = ",highest-database:";
-
     private static final Logger LOG = LoggerFactory.getLogger(PresenceAnnouncer.class);
 
     /**
@@ -70,14 +61,12 @@ public final class PresenceAnnouncer implements AutoCloseable {
     private final long rerouteTtlMillis;
     private final boolean sendsHeartbeats;
     private final Map<Node, Announcement> announcements = new HashMap<>();
+    private final Map<Node, Announcement> detailAnnouncements = new HashMap<>();
 
     /** The latest known revision, which the router may not be serving yet. */
     private Revision latest;
 
     private volatile @Nullable Future<?> timer;
-    private @Nullable Announcement readiness;
-    private @Nullable Announcement splitting;
-    private @Nullable Announcement highestDatabase;
     private boolean splitsTransactions;
 
     private record Announcement(AsyncNodeClient client, String name) {}
@@ -159,50 +148,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
         ticks++;
     }
 
-    /** Announces {@link ClusterReadiness} on one node, as long as the topology could move into a cluster. */
-    private void announceReadiness() {
-        Revision document = router.document();
-        boolean eligible = !router.reroutes()
-                && document.replication().isEmpty()
-                && !ClusterReference.isCluster(document.topology());
-        String name = new ClusterReadiness(router.name(), router.crossSlotCommands()).toClientName(document.version());
-        readiness = announceOnOneNode(readiness, eligible, name);
-    }
-
-    /** Names a separate connection to the first active node, or closes it if the announcement no longer applies. */
-    private @Nullable Announcement announceOnOneNode(@Nullable Announcement old, boolean applies, String name) {
-        Node node = router.document().topology().nodes().stream()
-                .filter(candidate -> applies && candidate.isActive())
-                .findFirst()
-                .orElse(null);
-        if (old != null
-                && (old.client().isBroken() || !Objects.equals(old.client().node(), node))) {
-            old.client().close();
-            return announceOnOneNode(null, applies, name);
-        }
-        if (node == null
-                || (old == null
-                        ? router.downNodeIds().contains(node.id())
-                        : old.name().equals(name))) {
-            return old;
-        }
-        AsyncNodeClient client = old == null ? router.clientFactory().newClient(node) : old.client();
-        CompletableFuture<?> unused = client.execute("CLIENT", "SETNAME", name);
-        return new Announcement(client, name);
-    }
-
     private void refresh() {
-        announceReadiness();
-        splitting = announceOnOneNode(
-                splitting,
-                splitsTransactions
-                        && !ClusterReference.isCluster(router.document().topology()),
-                new ClientName(router.name(), router.document().version()) + SPLITS_TRANSACTIONS);
-        int database = router.highestSelectedDatabase();
-        highestDatabase = announceOnOneNode(
-                highestDatabase,
-                database > 0,
-                new ClientName(router.name(), router.document().version()) + HIGHEST_DATABASE + database);
         CompletableFuture<?> unused =
                 announce(); // a failure is safe to ignore: without a record, an audit does not remove keys by default
     }
@@ -215,31 +161,53 @@ public final class PresenceAnnouncer implements AutoCloseable {
                         topology.nodes().stream(), changing ? latest.topology().nodes().stream() : Stream.empty())
                 .filter(Node::isActive)
                 .collect(Collectors.toSet());
-        Map.copyOf(announcements).forEach((node, announcement) -> {
-            if (!activeNodes.contains(node) || announcement.client().isBroken()) {
-                announcement.client().close();
-                announcements.remove(node);
-            }
-        });
         String layout = Presence.layoutOf(router.document().topology());
         String addresses = Presence.digestAddresses(topology);
+        String details = details(addresses).toClientName();
+        CompletableFuture<?> unused = setNames(detailAnnouncements, activeNodes, node -> details);
+        return setNames(
+                announcements,
+                activeNodes,
+                node -> new Presence(
+                                router.name(),
+                                changing ? Presence.CHANGING : Presence.roleOf(layout, node),
+                                served.version(),
+                                rerouteTtlMillis,
+                                addresses,
+                                canPublish,
+                                !router.reroutes())
+                        .toClientName());
+    }
+
+    private RouterDetails details(String addressDigest) {
+        Revision document = router.document();
+        boolean isCluster = ClusterReference.isCluster(document.topology());
+        return new RouterDetails(
+                router.name(),
+                addressDigest,
+                !isCluster && !router.reroutes() && document.replication().isEmpty(),
+                router.crossSlotCommands(),
+                !isCluster && splitsTransactions,
+                router.highestSelectedDatabase());
+    }
+
+    /** Keeps one named connection to each of the nodes, and none to other nodes. Opens none to a node that is down. */
+    private CompletableFuture<?> setNames(
+            Map<Node, Announcement> connections, Set<Node> nodes, Function<Node, String> nameAt) {
+        Map.copyOf(connections).forEach((node, announcement) -> {
+            if (!nodes.contains(node) || announcement.client().isBroken()) {
+                announcement.client().close();
+                connections.remove(node);
+            }
+        });
         Set<String> down = router.downNodeIds();
         List<CompletableFuture<Value>> replies = new ArrayList<>();
-        for (Node node : activeNodes) {
-            String role = changing ? Presence.CHANGING : Presence.roleOf(layout, node);
-            String name = new Presence(
-                            router.name(),
-                            role,
-                            served.version(),
-                            rerouteTtlMillis,
-                            addresses,
-                            canPublish,
-                            !router.reroutes())
-                    .toClientName();
-            Announcement old = announcements.get(node);
+        for (Node node : nodes) {
+            String name = nameAt.apply(node);
+            Announcement old = connections.get(node);
             if (old == null ? !down.contains(node.id()) : !old.name().equals(name)) {
                 AsyncNodeClient client = old == null ? router.clientFactory().newClient(node) : old.client();
-                announcements.put(node, new Announcement(client, name));
+                connections.put(node, new Announcement(client, name));
                 replies.add(client.execute("CLIENT", "SETNAME", name));
             }
         }

@@ -223,9 +223,7 @@ public record SeenVersions(List<Server> servers) {
                 .map(node -> Presence.roleOf(layout, node))
                 .collect(Collectors.toSet());
         String addresses = Presence.digestAddresses(topology);
-        if (newestRouters()
-                .anyMatch(router -> !roles.contains(router.role())
-                        || !router.addressDigest().equals(addresses))) {
+        if (newestRouters().anyMatch(router -> !roles.contains(router.role()) || !router.hasAddresses(addresses))) {
             throw error(
                     documentName,
                     "has other owners or addresses than the routers",

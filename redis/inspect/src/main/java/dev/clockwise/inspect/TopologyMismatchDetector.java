@@ -53,7 +53,7 @@ final class TopologyMismatchDetector {
             if (ownRecords.stream()
                     .anyMatch(presence -> presence.version() == other.version()
                             && presence.role().equals(other.role())
-                            && presence.addressDigest().equals(other.addressDigest()))) {
+                            && presence.hasAddresses(other.addressDigest()))) {
                 continue;
             }
             Mismatch mismatch = new Mismatch(version, other.router(), other.version());

@@ -3,8 +3,8 @@ package dev.clockwise.mover.move;
 import static dev.clockwise.wire.reply.RespConversions.numberOf;
 
 import dev.clockwise.Placement;
-import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.Presence;
+import dev.clockwise.inspect.RouterDetails;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.history.CopyClaim;
@@ -213,7 +213,7 @@ final class ClusterSteps {
 
     /** Fails if clients have sent commands that the cluster would reject, unless the move is forced. */
     void requireNoCrossSlotCommands() {
-        failUnlessForced(job, ClusterChecks.crossSlotRisk(ClusterReadiness.parseAll(clientsOf(servers.sources()))));
+        failUnlessForced(job, ClusterChecks.crossSlotRisk(RouterDetails.parseAll(clientsOf(servers.sources()))));
     }
 
     private static void failUnlessForced(MoveJob job, Optional<String> risk) {

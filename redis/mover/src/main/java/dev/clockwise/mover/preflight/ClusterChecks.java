@@ -7,8 +7,8 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
-import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.ConnectedRouters;
+import dev.clockwise.inspect.RouterDetails;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.history.CopyClaim;
@@ -54,7 +54,7 @@ public final class ClusterChecks {
     }
 
     /** Describes the commands that the routers have served and the cluster would reject. */
-    public static Optional<String> crossSlotRisk(List<ClusterReadiness> routers) {
+    public static Optional<String> crossSlotRisk(List<RouterDetails> routers) {
         List<String> commands = routers.stream()
                 .flatMap(router -> router.crossSlotCommands().stream())
                 .map(name -> name.toUpperCase(Locale.ROOT))
@@ -130,17 +130,17 @@ public final class ClusterChecks {
     }
 
     private void checkRouters(List<ServerFacts> sources, List<ServerFacts> targets) {
-        List<ClusterReadiness> ready =
-                sources.stream().flatMap(source -> source.readiness().stream()).toList();
+        List<RouterDetails> ready = sources.stream()
+                .flatMap(source -> source.routerDetails().stream())
+                .filter(RouterDetails::canFollowIntoCluster)
+                .toList();
         crossSlotRisk(ready).ifPresent(risk -> add(RISK, "cross-slot", risk));
         List<String> all = routerNames(sources, router -> true);
         List<String> withPresence = routerNames(sources, router -> router.supportsReplication() != null);
         addForRouters(
                 REFUSED,
                 "routers",
-                without(
-                        withPresence,
-                        ready.stream().map(ClusterReadiness::router).toList()),
+                without(withPresence, ready.stream().map(RouterDetails::router).toList()),
                 "cannot follow a move into a Redis Cluster: upgrade it, and remove \"policy: reroute\" if it is set");
         addForRouters(
                 WARNING,

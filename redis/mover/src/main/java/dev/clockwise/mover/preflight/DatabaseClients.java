@@ -1,19 +1,14 @@
 package dev.clockwise.mover.preflight;
 
-import dev.clockwise.inspect.PresenceAnnouncer;
+import dev.clockwise.inspect.RouterDetails;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.ClientName;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Finds the clients of dropped databases in a server's {@code CLIENT LIST}. An empty database can still be in use. */
 final class DatabaseClients {
-
-    private static final Pattern ANNOUNCEMENT =
-            Pattern.compile(".*" + PresenceAnnouncer.HIGHEST_DATABASE + "(\\d{1,3})");
 
     private DatabaseClients() {}
 
@@ -30,9 +25,9 @@ final class DatabaseClients {
         String user = "the direct client " + client.address();
         if (ClientName.isClockwise(name)) {
             user = "a client of router " + Formatting.escape(name.split(",", 2)[0]);
-            Matcher announcement = ANNOUNCEMENT.matcher(name);
-            if (announcement.matches()) {
-                database = Integer.parseInt(announcement.group(1));
+            Optional<RouterDetails> details = RouterDetails.parse(name);
+            if (details.isPresent()) {
+                database = details.get().highestDatabase();
             } else if (name.endsWith(",probe")) { // health checks select the last database
                 return Optional.empty();
             }

@@ -1,8 +1,8 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.ClusterReadiness;
 import dev.clockwise.inspect.ConnectedRouters;
+import dev.clockwise.inspect.RouterDetails;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
@@ -42,7 +42,7 @@ record ServerFacts(
         int dumpFormat,
         MovePermissions permissions,
         List<ConnectedRouters.RouterEntry> routers,
-        List<ClusterReadiness> readiness,
+        List<RouterDetails> routerDetails,
         List<String> directClients,
         KeySample keys,
         List<PreflightFinding> moduleFindings,
@@ -103,7 +103,7 @@ record ServerFacts(
                 permissions,
                 List.copyOf(ConnectedRouters.parse(clients, connection.node(), current)
                         .values()),
-                ClusterReadiness.parseAll(clients),
+                RouterDetails.parseAll(clients),
                 directClients(clients),
                 keys,
                 List.copyOf(moduleFindings),

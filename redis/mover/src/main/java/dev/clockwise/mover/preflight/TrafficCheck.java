@@ -6,7 +6,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.PresenceAnnouncer;
+import dev.clockwise.inspect.RouterDetails;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
@@ -170,7 +170,9 @@ public final class TrafficCheck {
         if (ClientName.isClockwise(name)) {
             String process = name.split(",", 2)[0];
             processes.put(address, process);
-            if (name.endsWith(PresenceAnnouncer.SPLITS_TRANSACTIONS)) {
+            if (RouterDetails.parse(name)
+                    .filter(RouterDetails::splitsTransactions)
+                    .isPresent()) {
                 splittingRouters.add(process);
             }
         }
