@@ -233,8 +233,7 @@ public final class Clockwise implements Runnable {
         }
         String commandName = command.getCommandSpec().qualifiedName();
         Optional<String> replacement = thrown instanceof UnmatchedArgumentException unmatched
-                ? RemovedArguments.message(commandName, unmatched.getUnmatched())
-                        .or(() -> OptionSynonyms.message(command.getCommandSpec(), unmatched.getUnmatched()))
+                ? OptionSynonyms.message(command.getCommandSpec(), unmatched.getUnmatched())
                         .or(() -> unknownCommand(command, unmatched.getUnmatched()))
                 : Optional.empty();
         if (replacement.isPresent()) {

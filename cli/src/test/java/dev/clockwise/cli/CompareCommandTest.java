@@ -246,8 +246,6 @@ class CompareCommandTest {
                             "leave",
                             "loss",
                             "bytes",
-                            "buildNanoseconds",
-                            "lookupNanoseconds",
                             "limit",
                             "missing");
             assertThat(each.get("join").propertyNames())
@@ -256,7 +254,6 @@ class CompareCommandTest {
                     .containsExactly("tried", "nodes", "mean", "meanIdeal", "meanNeedless", "largest");
             assertThat(each.get("loss").propertyNames())
                     .containsExactly("tried", "nodes", "id", "maxOverMean", "method");
-            assertThat(each.get("lookupNanoseconds").isNull()).isTrue();
             assertThat(each.get("own").asBoolean())
                     .isEqualTo(each.get("placement").asString().equals("ring of 160 points"));
         }

@@ -449,7 +449,7 @@ class IntoClusterTest {
 
     @Test
     @Tag("long")
-    void claimKeyOfAnOlderReleaseAllowsACancel() {
+    void claimKeyAloneAllowsACancel() {
         abandonCopy();
         cluster.primaries().forEach(primary -> ask(primary, "SCRIPT FLUSH"));
         run(0, "move --cancel -t " + file);

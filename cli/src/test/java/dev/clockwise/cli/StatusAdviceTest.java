@@ -81,11 +81,11 @@ class StatusAdviceTest {
     }
 
     @Test
-    void nodeThatAnEarlierReleaseReportsAsDownIsWaitingForTheStore() throws IOException {
-        String detail = "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
-                + " so new connections are refused until the store is readable";
+    void nodeThatWaitsForTheStoreIsNotReportedAsUnreachable() throws IOException {
+        Response response = new Response().node("a", "down", "in-sync").problem("stale-topology", "a", "no fence", 0);
+        response.fieldsOf("a").put("waitingForStore", true);
 
-        assertThat(status(serve(new Response().down("a", "in-sync", detail))))
+        assertThat(status(serve(response)))
                 .contains("a is waiting for the topology store", "Start the store")
                 .doesNotContain("paused or unreachable");
     }
@@ -185,15 +185,6 @@ class StatusAdviceTest {
         assertThat(advice(admins).toString()).contains(stoppedRouter);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"standalone", "replicated", "cluster"})
-    void remediesOfThePreviousReleaseAreNotRepeated(String backend) throws IOException {
-        Response response = failoverResponse(TIMEOUT).with("backend", backend);
-        response.fleet.remove(List.of("topology", "nodeOptions", "storeAway", "replicationProblem"));
-
-        assertThat(status(serve(response))).contains("a is down.").doesNotContain("next:", "Restart");
-    }
-
     @Test
     void fleetsWithTheSameNameAndOtherServersAreAdvisedSeparately() throws IOException {
         Response otherFleet = new Response();
@@ -247,17 +238,18 @@ class StatusAdviceTest {
         return String.join(",", urls);
     }
 
-    /** One router's report on three replicated nodes. Its headline is unsafe, as in the previous release. */
+    /** One router's report on three replicated nodes. Its headline is unsafe, and must not become advice. */
     private static final class Response {
         final ObjectNode fleet = (ObjectNode) JsonMapper.shared().readTree("""
                 {"cluster": "cache", "backend": "replicated", "version": 7,
                  "topology": "etcd://store/cache", "nodeOptions": " --nodes-ca /ca.pem",
-                 "storeAway": null, "replicationProblem": null,
+                 "storeAway": null, "clusterAway": false, "storeBehind": false, "replicationProblem": null,
+                 "placement": "ring", "placementFingerprint": "0", "hashTag": null, "databases": 1,
                  "health": {"state": "healthy", "readableShare": 1, "writableShare": 1, "method": "exact",
                             "problems": []},
                  "headlines": [{"level": "warning", "kind": "down", "title": "Down.", "text": "Restart it.",
                                 "since": null, "command": "clockwise plan --apply"}],
-                 "nodes": [], "routers": [], "move": null, "refills": []}
+                 "nodes": [], "routers": [], "move": null, "refills": [], "rejectionHistory": []}
                 """);
 
         Response() {
@@ -267,6 +259,12 @@ class StatusAdviceTest {
                         .put("id", id)
                         .put("address", "rediss://" + id + ":6379")
                         .put("share", 1.0 / 3)
+                        .put("connectionRefused", false)
+                        .put("waitingForStore", false)
+                        .put("selectRefused", false)
+                        .putNull("identityMismatch")
+                        .putNull("primary")
+                        .putNull("countedUnder")
                         .putNull("zone")
                         .putNull("keys")
                         .putNull("usedBytes")
@@ -280,14 +278,17 @@ class StatusAdviceTest {
             return this;
         }
 
+        ObjectNode fieldsOf(String id) {
+            return (ObjectNode) fleet.get("nodes").get(id.charAt(0) - 'a');
+        }
+
         Response node(String id, String state, String sync) {
-            ((ObjectNode) fleet.get("nodes").get(id.charAt(0) - 'a'))
-                    .put("state", state)
-                    .put("sync", sync);
+            fieldsOf(id).put("state", state).put("sync", sync);
             return this;
         }
 
         Response down(String id, String sync, String reason) {
+            fieldsOf(id).put("connectionRefused", reason.equals(REFUSED));
             return node(id, "down", sync).problem("node-down", id, reason, 0);
         }
 
@@ -310,6 +311,7 @@ class StatusAdviceTest {
                         .addObject()
                         .put("name", "router-" + i)
                         .put("host", "127.0.0.1")
+                        .putNull("state")
                         .put("version", 7);
             }
             return this;

@@ -353,18 +353,6 @@ public final class Movement {
     }
 
     /**
-     * Returns the arcs whose keys change owner.
-     *
-     * @deprecated The list is empty if the placements have no arcs, although keys move. Its positions are unsigned and
-     *     can wrap around. Use {@link #movedRanges}.
-     */
-    @Deprecated(since = "1.4.0")
-    @SuppressWarnings("InlineMeSuggester") // inlining would keep the problem
-    public List<Arc> movedArcs() {
-        return arcs().stream().filter(Arc::isMoved).toList();
-    }
-
-    /**
      * Returns whether {@link #movedRanges} is available. That requires rings, slots or slot tables with the same key
      * hash of at most 64 bits, no {@link Sharding}, and no {@linkplain #withRenamed renamed} nodes. Jump, jumpback,
      * rendezvous, maglev and modulo scatter the moving keys over all positions, so they have no ranges with the default key

@@ -57,9 +57,6 @@ final class CompareJson {
         json.objectOrNull("leave", row.removals(), this::writeRemovals);
         json.objectOrNull("loss", row.failures(), this::writeFailures);
         json.number("bytes", row.memoryBytes());
-        // Always null. These two fields are kept for compatibility with existing scripts.
-        json.nullField("buildNanoseconds");
-        json.nullField("lookupNanoseconds");
         json.text("limit", row.candidate().drawback());
         json.array("missing", row.errors(), json::text);
     }

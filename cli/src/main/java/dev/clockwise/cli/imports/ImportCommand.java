@@ -48,11 +48,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand implements Callable<Integer> {
 
-    private static final Map<String, String> REMOVED_FORMATS = Map.of(
-            "jedis", "write a topology with the jedis3 dialect (see clockwise dialects jedis3)",
-            "libmemcached", "write a topology with a libmemcached dialect (see clockwise dialects)",
-            "redis-shards", "import the output of redis-cli cluster nodes instead");
-
     private final Terminal terminal;
 
     @Parameters(paramLabel = "FILE", arity = "1", description = "The configuration file (- for standard input).")
@@ -138,11 +133,8 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private static CliException unknownFormat(String formatName) {
-        String replacement = REMOVED_FORMATS.get(formatName);
         return new CliException(
-                replacement == null
-                        ? "--format must be one of " + Format.names() + " (was " + Formatting.quoted(formatName) + ")"
-                        : "--format " + formatName + " was removed: " + replacement);
+                "--format must be one of " + Format.names() + " (was " + Formatting.quoted(formatName) + ")");
     }
 
     private List<Pool> selectPools(Configuration configuration, List<Pool> pools) {

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 /** One entry under {@code clusters} in a router's {@code /status} response, and the facts parsed from it. */
 record FleetReport(Mapping fields, RouterView view) {
 
-    /** Routers of earlier releases do not send this field. */
     private static final String FINGERPRINT = "placementFingerprint";
 
     static FleetReport parse(String adminUrl, Mapping fields) {
@@ -59,9 +58,7 @@ record FleetReport(Mapping fields, RouterView view) {
 
     /** Routers may safely have different owners during a move, and in a Redis Cluster, which redirects them. */
     private boolean isComparable() {
-        return fields.find(FINGERPRINT) != null
-                && !view.moving()
-                && !view.backend().equals("cluster");
+        return !view.moving() && !view.backend().equals("cluster");
     }
 
     private List<String> addresses() {
@@ -77,18 +74,15 @@ record FleetReport(Mapping fields, RouterView view) {
                 .toList();
     }
 
-    /** Returns the shard prefixes that caused rejections in the last day. Routers of earlier releases report none. */
+    /** Returns the shard prefixes that caused rejections in the last day. */
     Stream<ShardPrefix> prefixesToUnshard() {
-        return fields.find("rejectionHistory") == null
-                ? Stream.empty()
-                : items(fields, "rejectionHistory").stream().flatMap(entry -> prefixes(entry, "unshard"));
+        return items(fields, "rejectionHistory").stream().flatMap(entry -> prefixes(entry, "unshard"));
     }
 
-    /** Reads a list of prefixes and its binary counterpart, which routers of earlier releases do not send. */
+    /** Reads a list of prefixes and its binary counterpart. */
     static Stream<ShardPrefix> prefixes(Mapping owner, String field) {
-        List<String> binary = owner.find(field + "Hex") == null ? List.of() : JsonFields.texts(owner, field + "Hex");
         return Stream.concat(
                 JsonFields.texts(owner, field).stream().map(ShardPrefix::of),
-                binary.stream().map(ShardPrefix::parseHex));
+                JsonFields.texts(owner, field + "Hex").stream().map(ShardPrefix::parseHex));
     }
 }

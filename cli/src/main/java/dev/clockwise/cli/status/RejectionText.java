@@ -18,9 +18,7 @@ final class RejectionText {
     private RejectionText() {}
 
     static void print(Terminal terminal, Mapping cluster) {
-        // Routers of earlier releases send only the recent rejections, or neither field.
-        String field = cluster.find("rejectionHistory") != null ? "rejectionHistory" : "rejections";
-        List<Mapping> all = cluster.find(field) == null ? List.of() : items(cluster, field);
+        List<Mapping> all = items(cluster, "rejectionHistory");
         List<Mapping> outages = withSeverity(all, "outage")
                 .sorted(Comparator.comparingDouble(rejection -> number(rejection, "secondsAgo")))
                 .toList();
@@ -38,8 +36,7 @@ final class RejectionText {
 
     private static void printOne(Terminal terminal, Mapping rejection) {
         long seconds = (long) number(rejection, "secondsAgo");
-        boolean isOld =
-                rejection.find("recent") != null && text(rejection, "recent").equals("false");
+        boolean isOld = text(rejection, "recent").equals("false");
         terminal.println();
         terminal.println("rejected: " + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
                 + Formatting.count((long) number(rejection, "count")) + " in total, last "

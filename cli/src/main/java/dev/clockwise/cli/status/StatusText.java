@@ -81,9 +81,6 @@ final class StatusText {
     }
 
     private void printPlacement(Mapping cluster) {
-        if (cluster.find("placement") == null) {
-            return; // routers of earlier releases do not send these fields
-        }
         terminal.println("placement: " + text(cluster, "placement")
                 + (isNull(cluster, "hashTag") ? "" : ", hash tag " + text(cluster, "hashTag")) + ", "
                 + Formatting.plural((long) number(cluster, "databases"), "database"));
@@ -93,30 +90,21 @@ final class StatusText {
                     .toList();
             terminal.println(
                     "shard prefixes: " + (prefixes.isEmpty() ? "none" : Formatting.list(prefixes, MAX_PREFIXES))
-                            + (sharding.find("followTags") != null
-                                            && text(sharding, "followTags").equals("true")
-                                    ? "; keys follow their hash tags"
-                                    : ""));
+                            + (text(sharding, "followTags").equals("true") ? "; keys follow their hash tags" : ""));
         }
     }
 
     private void printNodes(Mapping cluster) {
         String unshardedNode =
                 object(cluster, "health").find("unsharded") instanceof Mapping keys ? text(keys, "node") : null;
-        // Routers of earlier releases do not send this field.
-        List<Mapping> joining = cluster.find("move") instanceof Mapping move && move.find("joining") != null
-                ? items(move, "joining")
-                : List.of();
+        List<Mapping> joining = cluster.find("move") instanceof Mapping move ? items(move, "joining") : List.of();
         TextTable table = new TextTable("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
         for (Mapping node : items(cluster, "nodes")) {
             if (text(node, "state").equals("drained")
                     && joining.stream().anyMatch(other -> text(other, "id").equals(text(node, "id")))) {
                 continue;
             }
-            // Routers of earlier releases do not send this field.
-            String noCount = node.find("countedUnder") == null || isNull(node, "countedUnder")
-                    ? NONE
-                    : "see " + text(node, "countedUnder");
+            String noCount = isNull(node, "countedUnder") ? NONE : "see " + text(node, "countedUnder");
             table.addRow(
                     text(node, "id"),
                     text(node, "state").equals("flushed")
@@ -127,9 +115,7 @@ final class StatusText {
                     isNull(node, "keys") ? noCount : count(node, "keys"),
                     bytes(node, "usedBytes") + (isNull(node, "maxBytes") ? "" : " of " + bytes(node, "maxBytes")),
                     textOrNone(node, "address")
-                            + (node.find("primary") == null || isNull(node, "primary")
-                                    ? ""
-                                    : " (primary " + text(node, "primary") + ")"));
+                            + (isNull(node, "primary") ? "" : " (primary " + text(node, "primary") + ")"));
         }
         joining.forEach(node -> table.addRow(
                 text(node, "id"), "joining", textOrNone(node, "zone"), NONE, NONE, NONE, textOrNone(node, "address")));
@@ -182,7 +168,7 @@ final class StatusText {
     private static String describeRouter(Mapping router) {
         return text(router, "name") + " at " + text(router, "host")
                 + (isNull(router, "version") ? "" : " (version " + text(router, "version") + ")")
-                + (router.find("state") != null && text(router, "state").equals("silent") ? " (silent)" : "");
+                + (text(router, "state").equals("silent") ? " (silent)" : "");
     }
 
     private static String progress(Mapping work) {

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 
 /** The servers behind the routers: how they are set up and resharded, and what they guarantee under faults. */
 abstract class Backend {
+    /** The number of databases of an unreplicated fleet. */
+    static final int DATABASES = 3;
+
     /** The id of the node that moves add and remove in turn. */
     private static final String EXTRA_NODE = "extra";
 
@@ -191,11 +194,6 @@ abstract class Backend {
                 .toList();
     }
 
-    /** Returns the number of databases for an unreplicated fleet. Release 1.1 supports only one. */
-    final int supportedDatabases() {
-        return testbed.options.release11() ? 1 : 3;
-    }
-
     final Topology topologyOf(List<Node> nodes) {
         firstUnshardedNode = nodes.get(0).id();
         return Topology.of(SlotsRule.of(PositionHash.NATIVE.withTag(HashTag.BRACES), 16), nodes)
@@ -212,7 +210,7 @@ abstract class Backend {
     }
 
     final String endpointOf(Machine server) {
-        return (testbed.options.release11() ? server.address() : server.hostName()) + ":" + Testbed.REDIS_PORT;
+        return server.hostName() + ":" + Testbed.REDIS_PORT;
     }
 
     /** Starts a server in the next zone. Its append-only file has every acknowledged write when the process is killed. */

@@ -8,27 +8,20 @@ import java.util.List;
  * @param backend {@code standalone}, {@code replicated}, {@code sentinel} or {@code cluster}
  * @param seed a number, or {@link #FIXED} for the {@link FixedSchedule}
  * @param seconds no episode starts after this time
- * @param release11 whether the routers are those of release 1.1.0, which get neither host names nor passwords
  * @param changes whether the {@link ChangeSchedule} replaces the random faults
  */
-record ChaosOptions(String backend, String seed, long seconds, boolean release11, boolean changes) {
+record ChaosOptions(String backend, String seed, long seconds, boolean changes) {
     static final String FIXED = "fixed";
     static final List<String> BACKENDS = List.of("standalone", "replicated", "sentinel", "cluster");
 
-    private static final String RELEASE_1_1_FLAG = "--release-1.1";
     private static final String CHANGES_FLAG = "--changes";
 
-    ChaosOptions(String backend, String seed, long seconds, boolean release11) {
-        this(backend, seed, seconds, release11, false);
-    }
-
-    /** Parses {@code BACKEND SEED SECONDS [--release-1.1 | --changes]}. */
+    /** Parses {@code BACKEND SEED SECONDS [--changes]}. */
     static ChaosOptions parse(String... arguments) {
         return new ChaosOptions(
                 arguments[0],
                 arguments[1],
                 Long.parseLong(arguments[2]),
-                List.of(arguments).contains(RELEASE_1_1_FLAG),
                 List.of(arguments).contains(CHANGES_FLAG));
     }
 
@@ -50,13 +43,12 @@ record ChaosOptions(String backend, String seed, long seconds, boolean release11
     }
 
     boolean usesShardPrefixes() {
-        return !release11 && (seedNumber() & 4) != 0;
+        return (seedNumber() & 4) != 0;
     }
 
     /** Returns the arguments that {@link #parse} accepts. */
     @Override
     public String toString() {
-        return backend + " " + seed + " " + seconds + (release11 ? " " + RELEASE_1_1_FLAG : "")
-                + (changes ? " " + CHANGES_FLAG : "");
+        return backend + " " + seed + " " + seconds + (changes ? " " + CHANGES_FLAG : "");
     }
 }

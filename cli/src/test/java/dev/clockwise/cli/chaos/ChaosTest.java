@@ -33,17 +33,6 @@ class ChaosTest {
         assertPasses(new ChaosOptions("replicated", ChaosOptions.FIXED, 0, false), RedisServer.version());
     }
 
-    /** Shows that the checks can fail. */
-    @Test
-    @Tag("exhaustive")
-    void fixedScheduleFindsTheFaultsOfRelease11() throws Exception {
-        assertThat(Sandbox.run(new ChaosOptions("replicated", ChaosOptions.FIXED, 0, true), RedisServer.version()))
-                .contains(
-                        "stale read at router-a",
-                        "starts an outage without agreement",
-                        "the foreign server at server-2 lost");
-    }
-
     @ParameterizedTest
     @FieldSource("dev.clockwise.cli.chaos.ChaosOptions#BACKENDS")
     @Tag("exhaustive")

@@ -127,9 +127,7 @@ final class Episode {
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK\r\n");
         }
         Canaries.write(testbed.routers.get(0), databases());
-        if (!testbed.options.release11()) {
-            testbed.backend.awaitMarks(source.current());
-        }
+        testbed.backend.awaitMarks(source.current());
         testbed.backend.awaitRedisReplicas();
     }
 

@@ -14,10 +14,7 @@ final class FixedSchedule {
     }
 
     List<Episode.Script> episodes() {
-        // status suggests no command for routers of release 1.1, so nothing would end the power failure's outage.
-        return testbed.options.release11()
-                ? List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer)
-                : List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer, this::powerFailure);
+        return List.of(this::isolatedZone, this::twoCutLinks, this::foreignServer, this::powerFailure);
     }
 
     /** The other router must serve every key. The isolated one must stop serving stale values, and must fail no node over when the partition heals. */
@@ -43,7 +40,7 @@ final class FixedSchedule {
         Fault foreign = episode.inject(new ForeignServer(servers.get(2)));
         episode.awaitFailover("n2");
         for (Machine router : testbed.routers) {
-            episode.awaitHealth(router, testbed.options.release11() ? "healthy" : "wrong-server");
+            episode.awaitHealth(router, "wrong-server");
         }
         episode.heal(foreign);
     }

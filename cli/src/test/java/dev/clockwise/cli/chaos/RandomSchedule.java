@@ -20,10 +20,10 @@ final class RandomSchedule {
     void run(Episode episode) throws Exception {
         List<String> moveOptions = testbed.backend.moveOptions(episode.initialRevision());
         List<Fault> active = new ArrayList<>();
-        if (!testbed.options.release11() && random.nextInt(5) == 0) {
+        if (random.nextInt(5) == 0) {
             episode.checkHarmless(new SecretRotation());
         }
-        if (!testbed.options.release11() && random.nextInt(5) == 0) {
+        if (random.nextInt(5) == 0) {
             SlowReader.checkHarmless(testbed, episode, router());
         }
         boolean hasDatabases = episode.initialRevision().topology().databases() > 1;
@@ -85,7 +85,7 @@ final class RandomSchedule {
     private Fault drawAddressFault(Episode episode) {
         List<Machine> movable = new ArrayList<>(testbed.backend.movableMachines(episode.initialRevision()));
         Machine first = movable.remove(random.nextInt(movable.size()));
-        return switch (testbed.options.release11() ? 0 : random.nextInt(6)) {
+        return switch (random.nextInt(6)) {
             case 0, 1 -> new ForeignServer(server());
             case 2 -> new DnsFailure(oneOf(List.of(NameServer.Failure.values())));
             case 3 -> new AddressChange(List.of(first), false, random.nextBoolean());

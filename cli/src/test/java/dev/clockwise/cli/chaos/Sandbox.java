@@ -3,7 +3,6 @@ package dev.clockwise.cli.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.cli.ClockwiseJvm;
-import dev.clockwise.cli.trial.BaselineRelease;
 import dev.clockwise.cli.trial.ChildProcess;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.testkit.Peer;
@@ -48,9 +47,6 @@ final class Sandbox {
         Path directory = Files.createTempDirectory(parent, options.backend() + "-" + options.seed() + "-");
         List<String> clockwise = ClockwiseJvm.command("-XX:-UsePerfData", "-Xmx256m");
         Files.write(directory.resolve(Testbed.COMMAND_FILE), clockwise);
-        Files.write(
-                directory.resolve(Testbed.ROUTER_COMMAND_FILE),
-                options.release11() ? BaselineRelease.commandOfRelease11() : clockwise);
         List<String> command = ChildProcess.javaCommand(
                 ChaosRun.class, "-Dchaos.directory=" + directory, "-Dchaos.server=" + server.path());
         Process process = isolated(

@@ -74,7 +74,7 @@ final class Secrets {
                 files.resolve("users.acl"),
                 "user default on %s ~* &* +@all\nuser %s on %s ~* &* %s\n"
                         .formatted(
-                                options.release11() ? "nopass" : ">" + DEFAULT_USER_PASSWORD,
+                                ">" + DEFAULT_USER_PASSWORD,
                                 USER,
                                 passwordRules(),
                                 options.backend().matches("sentinel|cluster") ? "+@all" : DOCUMENTED_PERMISSIONS));

@@ -46,7 +46,7 @@ final class SentinelBackend extends Backend {
         return topologyOf(IntStream.range(0, GROUPS)
                         .mapToObj(group -> Node.of("n" + group).withAddress(address + "/n" + group))
                         .toList())
-                .withDatabases(supportedDatabases());
+                .withDatabases(DATABASES);
     }
 
     @Override

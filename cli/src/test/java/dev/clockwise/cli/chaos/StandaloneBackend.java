@@ -19,7 +19,7 @@ final class StandaloneBackend extends Backend {
         for (int i = 0; i < 5; i++) {
             nodes.add(Node.of("n" + i).withAddress(uriOf(startServer(""))));
         }
-        return topologyOf(nodes.subList(0, 3)).withDatabases(supportedDatabases());
+        return topologyOf(nodes.subList(0, 3)).withDatabases(DATABASES);
     }
 
     @Override

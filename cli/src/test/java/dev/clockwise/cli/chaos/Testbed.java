@@ -42,8 +42,6 @@ final class Testbed {
     static final String COMMAND_FILE = "command";
 
     /** Like {@link #COMMAND_FILE}, for the routers. */
-    static final String ROUTER_COMMAND_FILE = "router-command";
-
     static final int REDIS_PORT = 6379;
 
     private static final int ADMIN_PORT = 7070;
@@ -77,7 +75,7 @@ final class Testbed {
     Testbed(ChaosOptions options, Path directory, RandomGenerator random) throws Exception {
         this.options = options;
         this.directory = directory;
-        clockwise = readCommand(COMMAND_FILE);
+        clockwise = readCommand();
         secrets = new Secrets(directory, options);
         store = new StoreEnsemble(this);
         mover = addMachine("mover", "c");
@@ -90,8 +88,8 @@ final class Testbed {
         };
     }
 
-    private List<String> readCommand(String fileName) throws IOException {
-        List<String> command = new ArrayList<>(Files.readAllLines(directory.resolve(fileName)));
+    private List<String> readCommand() throws IOException {
+        List<String> command = new ArrayList<>(Files.readAllLines(directory.resolve(COMMAND_FILE)));
         command.add(1, "-Djava.io.tmpdir=."); // otherwise, commands would find the routers of other machines there
         command.addAll(1, NameServer.JVM_OPTIONS);
         return command;
@@ -117,7 +115,7 @@ final class Testbed {
         for (String zone : ZONES.subList(0, routerCount)) {
             Machine router = addMachine("router-" + zone, zone);
             writeServerDocument(router);
-            router.start(ChildProcess.withArguments(readCommand(ROUTER_COMMAND_FILE), "up", "-c", "server.yaml"));
+            router.start(ChildProcess.withArguments(clockwise, "up", "-c", "server.yaml"));
             routers.add(router);
         }
         for (Machine router : routers) {
@@ -134,12 +132,10 @@ final class Testbed {
         if (options.usesTls()) {
             nodes.add("tls: { ca: \"%s\", %s }".formatted(secrets.file("ca.crt"), identity));
         }
-        if (!options.release11()) {
-            nodes.add("user: %s, passwordFile: \"%s\"".formatted(Secrets.USER, secrets.file("password")));
-            if (backend instanceof SentinelBackend) {
-                nodes.add("sentinelUser: %s, sentinelPasswordFile: \"%s\""
-                        .formatted(Secrets.USER, secrets.file("password")));
-            }
+        nodes.add("user: %s, passwordFile: \"%s\"".formatted(Secrets.USER, secrets.file("password")));
+        if (backend instanceof SentinelBackend) {
+            nodes.add(
+                    "sentinelUser: %s, sentinelPasswordFile: \"%s\"".formatted(Secrets.USER, secrets.file("password")));
         }
         Files.writeString(router.file("server.yaml"), """
                 clockwise: 1
@@ -252,14 +248,10 @@ final class Testbed {
     /** Returns the arguments that point a verb at the store and let it connect to the servers. */
     List<String> fleetArguments(String verb, String... more) {
         List<String> arguments = ChildProcess.withArguments(List.of(verb, "-t", store.uri()), more);
-        if (!options.release11()) {
-            for (String prefix :
-                    backend instanceof SentinelBackend ? List.of("--nodes", "--sentinel") : List.of("--nodes")) {
-                arguments = ChildProcess.withArguments(
-                        arguments,
-                        prefix + "-user=" + Secrets.USER,
-                        prefix + "-password-file=" + secrets.file("password"));
-            }
+        for (String prefix :
+                backend instanceof SentinelBackend ? List.of("--nodes", "--sentinel") : List.of("--nodes")) {
+            arguments = ChildProcess.withArguments(
+                    arguments, prefix + "-user=" + Secrets.USER, prefix + "-password-file=" + secrets.file("password"));
         }
         return options.usesTls()
                 ? ChildProcess.withArguments(

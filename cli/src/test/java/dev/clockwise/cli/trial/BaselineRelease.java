@@ -8,37 +8,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Past releases, which {@code .ci/build-baseline} builds from the git history. A missing commit fails the test. */
-public final class BaselineRelease {
-
-    private static final String RELEASE_1_0_COMMIT = "d7a391f3";
-    private static final String RELEASE_1_1_COMMIT = "a845301c";
-    private static final String RELEASE_1_2_COMMIT = "6764603e";
+/** The last release, which {@code .ci/build-baseline} builds from the git history. A missing commit fails the test. */
+final class BaselineRelease {
 
     private BaselineRelease() {}
 
-    /** Returns the command that runs the last release. */
+    /** Returns the command that runs the release. */
     static List<String> command() throws IOException, InterruptedException {
-        return build();
-    }
-
-    /** Returns the command that runs release 1.2.0, which announces no feature level. */
-    static List<String> commandOfRelease12() throws IOException, InterruptedException {
-        return build(RELEASE_1_2_COMMIT);
-    }
-
-    /** Returns the command that runs release 1.1.0, whose known faults show that the chaos test can fail. */
-    public static List<String> commandOfRelease11() throws IOException, InterruptedException {
-        return build(RELEASE_1_1_COMMIT);
-    }
-
-    /** Returns the command that runs release 1.0.0, which supports neither outage records nor moves into a cluster. */
-    static List<String> commandOfFirstRelease() throws IOException, InterruptedException {
-        return build(RELEASE_1_0_COMMIT);
-    }
-
-    private static List<String> build(String... arguments) throws IOException, InterruptedException {
-        Process build = new ProcessBuilder(ChildProcess.withArguments(List.of("../.ci/build-baseline"), arguments))
+        Process build = new ProcessBuilder("../.ci/build-baseline")
                 .redirectErrorStream(true)
                 .start();
         List<String> output = build.inputReader(UTF_8).lines().toList();

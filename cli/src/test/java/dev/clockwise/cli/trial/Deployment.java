@@ -134,13 +134,19 @@ final class Deployment implements AutoCloseable {
         return startRouter(clockwiseCommand(), name, port, topologyUri, settings);
     }
 
-    /** Starts {@code up} with the given command, such as that of an older release. */
+    /** Starts {@code up} with the given command, such as that of the last release. */
     Router startRouter(List<String> command, String name, int port, String topologyUri, String settings)
+            throws IOException {
+        return startRouter(command, name, port, topologyUri, settings, "off");
+    }
+
+    /** Starts {@code up} with a value for the {@code admin} setting. */
+    Router startRouter(List<String> command, String name, int port, String topologyUri, String settings, String admin)
             throws IOException {
         Path configFile = Files.writeString(
                 file(name + ".yaml"),
-                "clockwise: 1\nadmin: off\nthreads: 1\nclusters: [{ name: " + name + ", listen: \"127.0.0.1:" + port
-                        + "\", topology: \"" + topologyUri + "\"" + settings + " }]\n");
+                "clockwise: 1\nadmin: " + admin + "\nthreads: 1\nclusters: [{ name: " + name + ", listen: \"127.0.0.1:"
+                        + port + "\", topology: \"" + topologyUri + "\"" + settings + " }]\n");
         return new Router(
                 startProcess(name, ChildProcess.withArguments(command, "up", "-c", configFile.toString())), port);
     }

@@ -9,14 +9,11 @@ import dev.clockwise.mover.move.Step;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,41 +161,6 @@ class IntoClusterTrialTest {
         assertThat(runUntil(mover, "done")).doesNotEndWith("attempts: 1");
         ModelWorkload.awaitProgress(workloads.subList(1, 2));
         routers.get(0).process().signal("CONT");
-        verifyRepliesAndData();
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void oldReleaseIsRefusedAndCannotWriteAfterAForcedCutover() throws Exception {
-        List<String> firstReleaseCommand = BaselineRelease.commandOfFirstRelease();
-        start(RedisServer.version(), 1, 60_000);
-        Deployment.Router oldRouter =
-                deployment.startRouter(firstReleaseCommand, "old", FreePorts.take(), topologyUri, "");
-        oldRouter.process().awaitLine("serving");
-        TestClient client = deployment.register(new TestClient(oldRouter.port()));
-        model.allowExtraKey("k");
-        assertThat(client.call("SET k before")).isEqualTo("+OK\r\n");
-        assertThat(deployment
-                        .startClockwise("move", topologyUri, cluster.name(), "--yes")
-                        .awaitLine("refused"))
-                .contains("clockwise-old-");
-
-        runUntil(startMover(), "done"); // skips the preflight, as if the router had started after it
-        assertThat(client.call("SET k after")).startsWith("-");
-        for (RedisServer source : deployment.servers) {
-            try (TestClient direct = source.connect()) {
-                direct.call("DEL clockwise:fence");
-            }
-        }
-        Awaitility.await()
-                .during(Duration.ofSeconds(3))
-                .until(() -> client.call("SET k after").startsWith("-"));
-        for (RedisServer source : deployment.servers) {
-            try (TestClient direct = source.connect()) {
-                assertThat(direct.call("GET k")).doesNotContain("after");
-            }
-        }
-        assertThat(ask(cluster.primaries().get(0), "GET k")).isEqualTo("before");
         verifyRepliesAndData();
     }
 

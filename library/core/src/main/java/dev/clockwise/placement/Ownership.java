@@ -24,9 +24,7 @@ public sealed interface Ownership permits Partition, ExpectedOwnership {
     Node ownerAt(long position);
 
     /** Like {@link #ownerAt(long)}, but returns the index in {@link #nodes()}, or 0 if that list is empty. */
-    default int ownerNumberAt(long position) {
-        return Math.max(0, nodes().indexOf(ownerAt(position)));
-    }
+    int ownerNumberAt(long position);
 
     /** Returns the owner of a position, or {@link Node#NONE} if no node is active. */
     Node ownerAt(Position position);

@@ -109,7 +109,6 @@ class ExhaustiveMovementTest {
     }
 
     /** Every position lies in exactly one arc, which names its owners. */
-    @SuppressWarnings("deprecation") // movedArcs must keep working
     private static void assertArcs(SmallWorld world, Movement movement, Side before, Side after) {
         int[] arcsPerPosition = new int[world.size()];
         for (Arc arc : movement.arcs()) {
@@ -126,8 +125,6 @@ class ExhaustiveMovementTest {
             }
         }
         assertThat(arcsPerPosition).containsOnly(1);
-        assertThat(movement.movedArcs())
-                .isEqualTo(movement.arcs().stream().filter(Arc::isMoved).toList());
     }
 
     /** The ranges contain each moving position once, with its owners, and no other position. */

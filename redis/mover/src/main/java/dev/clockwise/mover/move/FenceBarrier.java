@@ -43,8 +43,7 @@ final class FenceBarrier {
     private Set<String> knownRouters = Set.of();
 
     /** A router or mover connection from a server's CLIENT LIST. */
-    private record Client(
-            AsyncNodeClient server, long id, String name, long version, boolean isRouter, boolean isDelayed) {}
+    private record Client(AsyncNodeClient server, long id, String name, long version, boolean isRouter) {}
 
     FenceBarrier(MoveJob job, MoveConnections servers) {
         this.servers = servers;
@@ -225,12 +224,6 @@ final class FenceBarrier {
         fenceAndKill(startVersion, 0, startVersion);
     }
 
-    /** Waits until no router of release 1.3 has paused a connection for a slow client. Returns false on timeout. */
-    boolean awaitRepliesRead(Duration timeout) {
-        Predicate<List<Client>> allRead = routers -> routers.stream().noneMatch(Client::isDelayed);
-        return allRead.test(awaitRouters(servers.all(), timeout, allRead));
-    }
-
     /** Returns the routers that have no connection at or above a version. */
     private static Set<String> routersBehind(List<Client> routers, long version) {
         Set<String> names = names(routers);
@@ -303,13 +296,8 @@ final class FenceBarrier {
                 // Skip connections without a version: they only serve subscriptions or announce a router's topology,
                 // and access no keys.
                 if (name.hasVersion()) {
-                    clients.add(new Client(
-                            connections.get(i),
-                            entry.id(),
-                            name.owner(),
-                            name.version(),
-                            !name.isMover(),
-                            entry.isDelayed()));
+                    clients.add(
+                            new Client(connections.get(i), entry.id(), name.owner(), name.version(), !name.isMover()));
                 }
             }
         }

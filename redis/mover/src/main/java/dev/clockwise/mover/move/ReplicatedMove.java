@@ -40,9 +40,6 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Time allowed for in-flight writes to reach their replicas once all routers have held new commands. */
     static final Duration DRAIN_TIME = Duration.ofMillis(50);
 
-    /** How many router timeouts to wait for a slow client before each hold. */
-    private static final int SLOW_CLIENT_ROUNDS = 30;
-
     private final MoveJob job;
     private final MovePublisher publisher;
     private final Revision startRevision;
@@ -66,8 +63,8 @@ final class ReplicatedMove implements Cutover.Copy {
         this.servers = servers;
         this.replicationSteps = new ReplicationSteps(job, servers);
         this.enablesReplication = startRevision.storedReplicas() == 1;
-        // Ignore --force when enabling replication: a lagging router may be too old to parse the document, and could
-        // then use a server that has lost its fence (its minimum topology version).
+        // Ignore --force when enabling replication: a lagging router does not replicate its writes, and could
+        // use a server that has lost its fence (its minimum topology version).
         this.barrier = new FenceBarrier(enablesReplication ? job.withoutForce() : job, servers);
         this.evictionDetector = new EvictionDetector(job, servers);
     }
@@ -82,17 +79,12 @@ final class ReplicatedMove implements Cutover.Copy {
             servers.requireDistinctPrimaries(Set.of());
             incarnations = new ReplicationSteps(job, servers).claimIncarnations(copying);
         }
-        boolean mixedFormats = incarnations.values().stream()
-                        .map(Incarnation::dumpFormat)
-                        .distinct()
-                        .count()
-                > 1;
         copying = copying.withReplication(Optional.of(
                 buildReplicationState(copying, incarnations, job.options().forced())));
         Membership membership = Membership.of(copying);
         Revision startRevision = Cutover.begin(job, copying);
         try (MoveConnections servers = new MoveConnections(job, startRevision, participants)) {
-            new ReplicatedMove(job, startRevision, membership, servers).run(mixedFormats);
+            new ReplicatedMove(job, startRevision, membership, servers).run();
         }
     }
 
@@ -141,13 +133,10 @@ final class ReplicatedMove implements Cutover.Copy {
         return topology.nodes().stream().filter(Node::isActive);
     }
 
-    private void run(boolean mixedFormats) {
+    private void run() {
         job.waiter().setPeriodicTask(this::checkLiveness);
         requireRouters();
         servers.requireOwnData(startRevision, servers.all());
-        if (mixedFormats) {
-            replicationSteps.requireUpgradedRouters();
-        }
         job.stats().beginStep(Step.CLEAN);
         barrier.fenceOldMovers(startRevision.version());
         if (enablesReplication && !barrier.fenceOldRouters(startRevision.version(), startRevision.version())) {
@@ -185,11 +174,6 @@ final class ReplicatedMove implements Cutover.Copy {
 
     @Override
     public Duration catchUp() {
-        Duration patience = job.options().routerTimeout();
-        if (!barrier.awaitRepliesRead(DRAIN_TIME)) {
-            job.stats().reportNotice("waiting for a router that is delivering large replies to a slow client");
-            barrier.awaitRepliesRead(patience.multipliedBy(SLOW_CLIENT_ROUNDS));
-        }
         evictionDetector.check();
         return DRAIN_TIME;
     }
@@ -197,13 +181,7 @@ final class ReplicatedMove implements Cutover.Copy {
     /** Waits for in-flight writes. The new servers receive every write, so nothing is left to copy. */
     @Override
     public boolean complete(Revision holding, Duration timeout) {
-        // A router of release 1.3 cannot replicate a write while it has paused reading the primary's replies.
-        boolean delayed = !barrier.awaitRepliesRead(timeout);
         job.waiter().sleep(DRAIN_TIME);
-        if (delayed || !barrier.awaitRepliesRead(Duration.ZERO)) {
-            release(holding);
-            return false;
-        }
         if (holding.nextStoredReplicas() == 1) {
             // The next step checks the incarnations, and so detects a flush before the record was written.
             writeCutoverRecord(holding);

@@ -11,9 +11,7 @@ import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.replication.Incarnation;
 import dev.clockwise.router.replication.ReplicationException;
 import dev.clockwise.router.replication.Resync;
-import dev.clockwise.router.replication.RouterList;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.topology.text.Runbook;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,14 +23,6 @@ import java.util.function.Supplier;
 
 /** Runs replication protocol operations over a mover's connections. Failures are thrown as {@link MoveException}. */
 final class ReplicationSteps {
-
-    /**
-     * Number of polls before a router is considered outdated. Routers of the current release report to each server once
-     * per second.
-     */
-    private static final int ROUTER_POLLS = 30;
-
-    private static final Duration ROUTER_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final MoveJob job;
     private final MoveConnections servers;
@@ -70,26 +60,6 @@ final class ReplicationSteps {
             byServer.put(MovingKeys.server(clients.get(i).node()), claimed.get(i));
         }
         return byServer;
-    }
-
-    /**
-     * Fails if a router of release 1.0 is connected, because it cannot copy between servers with different DUMP
-     * formats.
-     */
-    void requireUpgradedRouters() {
-        List<String> outdated = List.of();
-        for (int tries = 0; tries < ROUTER_POLLS; tries++) {
-            AsyncNodeClient client = servers.sources().get(0);
-            outdated = job.waiter()
-                    .await(runOnEventLoop("", () -> RouterList.fetch(client.withRawErrors())))
-                    .outdated();
-            if (outdated.isEmpty()) {
-                return;
-            }
-            job.waiter().sleep(ROUTER_POLL_INTERVAL);
-        }
-        throw new MoveException("the servers have different DUMP formats, and router " + Formatting.list(outdated, 3)
-                + " runs an older release that cannot copy between them: upgrade it first");
     }
 
     /**

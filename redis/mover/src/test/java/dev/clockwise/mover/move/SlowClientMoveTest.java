@@ -6,19 +6,14 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.router.testing.TestFleet;
-import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,19 +26,6 @@ class SlowClientMoveTest extends GatedRouterTestBase {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void moveDoesNotWaitForAStalledClient(boolean replicated) throws Exception {
-        assertThat(moveAndCheckWrites(replicated, false))
-                .as("the mover has waited")
-                .isFalse();
-    }
-
-    /** A router of release 1.3 stops reading a connection for a slow client, and cannot replicate writes meanwhile. */
-    @Test
-    void replicatedMoveWaitsWhileAnOlderRouterMarksItsConnection() throws Exception {
-        assertThat(moveAndCheckWrites(true, true)).as("the mover has waited").isTrue();
-    }
-
-    /** Returns whether the mover has reported that it was waiting for a slow client. */
-    private boolean moveAndCheckWrites(boolean replicated, boolean withOlderRouter) throws Exception {
         if (replicated) {
             fleet.startReplicated(2, 2);
         } else {
@@ -57,22 +39,9 @@ class SlowClientMoveTest extends GatedRouterTestBase {
         slow.roundTrips("SETRANGE large 999999 x;");
         slow.stopReading();
         slow.send(repeat(60, "GET large;") + "INCR {large}n;");
-        List<TestClient> olderRouter = new ArrayList<>();
-        for (String node : withOlderRouter ? fleet.runningNodes() : List.<String>of()) {
-            olderRouter.add(fleet.add(fleet.server(node).connect()));
-        }
 
-        AtomicBoolean moverIsWaiting = new AtomicBoolean();
-        MoveListener listener = new MoveListener() {
-            @Override
-            public void onNotice(String text) {
-                moverIsWaiting.compareAndSet(false, text.contains("slow client"));
-            }
-        };
-        MoveOptions options = MoveOptions.of("move")
-                .withListener(listener)
-                .withRouterTimeout(Waits.TIMEOUT)
-                .withNodeOptions(TestFleet::withLongTimeouts);
+        MoveOptions options =
+                MoveOptions.of("move").withRouterTimeout(Waits.TIMEOUT).withNodeOptions(TestFleet::withLongTimeouts);
         Mover mover = fleet.add(Mover.open(source, options));
         CompletableFuture<MoveOutcome> move = CompletableFuture.supplyAsync(
                 () -> replicated ? mover.replicate(before, after) : mover.move(before, after),
@@ -86,11 +55,6 @@ class SlowClientMoveTest extends GatedRouterTestBase {
             });
             network.advance(Duration.ofMillis(1));
             network.roundTrip();
-            String mark = moverIsWaiting.get() ? "" : "0";
-            for (TestClient connection : olderRouter) {
-                connection.call("CLIENT SETNAME older,version:" + mark
-                        + router.fleet().table().version());
-            }
             Thread.sleep(2);
         }
         MoveFixture.assertOutcome(MoveOutcome.Status.MOVED, move.join());
@@ -107,6 +71,5 @@ class SlowClientMoveTest extends GatedRouterTestBase {
         GatedClient reader = newClient();
         reader.send(repeat(COUNTERS, "INCRBY n# 0;"));
         assertThat(reader.replies()).containsOnly(":" + writersByVersion.size());
-        return moverIsWaiting.get();
     }
 }

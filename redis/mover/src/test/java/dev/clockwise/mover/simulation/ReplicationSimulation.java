@@ -73,7 +73,8 @@ final class ReplicationSimulation {
                 simulator.nextInt(2),
                 quorumReads && disabledRule != ReplicationRule.WRITE_BACK ? Reads.QUORUM : Reads.PRIMARY,
                 ReplicationOptions.DEFAULT.largestKey(),
-                scenario == ReplicationScenario.ALL_HOLDERS_OF_A_CACHE_DOWN ? LostKeys.MISS : LostKeys.FAIL);
+                scenario == ReplicationScenario.ALL_HOLDERS_OF_A_CACHE_DOWN ? LostKeys.MISS : LostKeys.FAIL,
+                null);
         simulator.trace("#", deployment.replicationOptions);
     }
 

@@ -141,7 +141,8 @@ final class SimulatedProcess implements Environment {
                 defaults.longestBackoff(),
                 defaults.waiting(),
                 defaults.limits(),
-                defaults.tls());
+                defaults.tls(),
+                defaults.credentials());
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class ClusterAddress {
     private static final Pattern WAIT_OPTION = optionPattern("wait");
     private static final Pattern VERIFY_OPTION = optionPattern("verify");
 
-    /** Addresses are stored in topology documents, and routers of earlier releases accept only this form. */
+    /** The form of a duration in an address, which is stored in topology documents. */
     private static final Pattern WAIT_FORMAT = Pattern.compile("[0-9]{1,6}(ms|s)");
 
     private final StoreAddress parts;

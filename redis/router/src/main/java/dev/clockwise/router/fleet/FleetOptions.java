@@ -27,21 +27,6 @@ public record FleetOptions(
         readPolicy.requireCompatible(policy, replication);
     }
 
-    /** Creates options with {@link ReadPolicy#PRIMARY}. */
-    public FleetOptions(
-            NodeOptions nodes,
-            FailurePolicy policy,
-            Checks checks,
-            List<FleetEvents> events,
-            ReplicationOptions replication) {
-        this(nodes, policy, checks, events, replication, ReadPolicy.PRIMARY);
-    }
-
-    /** Creates options with {@link ReplicationOptions#DEFAULT}. */
-    public FleetOptions(NodeOptions nodes, FailurePolicy policy, Checks checks, List<FleetEvents> events) {
-        this(nodes, policy, checks, events, ReplicationOptions.DEFAULT);
-    }
-
     /** Returns a copy with the given replication options. */
     public FleetOptions withReplication(ReplicationOptions other) {
         return new FleetOptions(nodes, policy, checks, events, other, readPolicy);
@@ -49,7 +34,13 @@ public record FleetOptions(
 
     /** Returns the default options: fail-fast, {@link Checks#DEFAULT}, and events written to the log. */
     public static FleetOptions of(NodeOptions nodes) {
-        return new FleetOptions(nodes, FailurePolicy.FAIL_FAST, Checks.DEFAULT, List.of(new FleetLog()));
+        return new FleetOptions(
+                nodes,
+                FailurePolicy.FAIL_FAST,
+                Checks.DEFAULT,
+                List.of(new FleetLog()),
+                ReplicationOptions.DEFAULT,
+                ReadPolicy.PRIMARY);
     }
 
     FleetOptions withNodes(NodeOptions other) {

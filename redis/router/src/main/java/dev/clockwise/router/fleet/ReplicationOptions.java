@@ -23,7 +23,8 @@ public record ReplicationOptions(
         @Nullable StaleReads staleReads) {
 
     /** Writes wait for all in-sync replicas, reads go to the primary, and keys are limited to 1 MiB. */
-    public static final ReplicationOptions DEFAULT = new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20);
+    public static final ReplicationOptions DEFAULT =
+            new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20, LostKeys.FAIL, null);
 
     /** When a write is acknowledged to the client. */
     public enum Acknowledge {
@@ -62,16 +63,6 @@ public record ReplicationOptions(
 
         /** Reads continue, and may return outdated values until the partition heals. */
         ALLOW
-    }
-
-    /** Creates options with the default handling of stale reads. */
-    public ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey, LostKeys lostKeys) {
-        this(acknowledge, minInSync, reads, largestKey, lostKeys, null);
-    }
-
-    /** Creates options with {@link LostKeys#FAIL}. */
-    public ReplicationOptions(Acknowledge acknowledge, int minInSync, Reads reads, int largestKey) {
-        this(acknowledge, minInSync, reads, largestKey, LostKeys.FAIL);
     }
 
     /** Returns a copy with the given handling of lost keys. */

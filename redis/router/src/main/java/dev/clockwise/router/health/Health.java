@@ -30,11 +30,6 @@ public record Health(
         problems = List.copyOf(problems);
     }
 
-    /** Creates a health report for a topology that shards all keys. */
-    public Health(String method, List<HealthProblem> problems) {
-        this(method, problems, null);
-    }
-
     /** Returns the share of the key space that can be read, from 0 to 1. */
     public double readableShare() {
         return round(

@@ -15,10 +15,9 @@ public record DisconnectReason(
     public static final DisconnectReason BUSY = new DisconnectReason(Kind.BUSY, "the server is busy running a script");
     public static final DisconnectReason TIMEOUT = new DisconnectReason(Kind.TIMEOUT, "did not reply in time");
 
-    /** The text is the same in every locale, because {@code status} of earlier releases looks for it. */
+    /** The text is the same in every locale, unlike that of the operating system. */
     public static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
 
-    /** {@code status} of earlier releases looks for this text. */
     public static final DisconnectReason STORE_UNREADABLE = new DisconnectReason(
             Kind.STORE_UNREADABLE,
             "the server has lost its fence, and the topology store is unreadable: keys may have moved,"

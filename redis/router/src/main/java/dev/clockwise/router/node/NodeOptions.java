@@ -42,28 +42,6 @@ public record NodeOptions(
     /** A random id that distinguishes this process from earlier runs. */
     private static final String PROCESS_ID = UUID.randomUUID().toString().substring(0, 8);
 
-    /** Creates options without credential files. */
-    public NodeOptions(
-            String name,
-            Duration connectTimeout,
-            Duration replyTimeout,
-            Duration firstBackoff,
-            Duration longestBackoff,
-            int waiting,
-            Limits limits,
-            @Nullable SslContext tls) {
-        this(
-                name,
-                connectTimeout,
-                replyTimeout,
-                firstBackoff,
-                longestBackoff,
-                waiting,
-                limits,
-                tls,
-                NodeCredentials.NONE);
-    }
-
     /**
      * Returns the default options: a 1 s connect timeout, a 5 s reply timeout, reconnect delays from 50 ms to 2 s, and
      * up to 16,384 queued requests.
@@ -77,7 +55,8 @@ public record NodeOptions(
                 Duration.ofSeconds(2),
                 1 << 14,
                 Limits.DEFAULT,
-                null);
+                null,
+                NodeCredentials.NONE);
     }
 
     /** Returns a copy with the given reply timeout. */

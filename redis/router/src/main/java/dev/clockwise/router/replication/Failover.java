@@ -214,30 +214,23 @@ final class Failover {
     }
 
     private void decide(Membership membership, List<Holder> down, boolean reachesAtLeastHalf, RouterList routers) {
-        // Routers of release 1.0 cannot parse a document with an outage. If an outage is already recorded, they have
-        // stopped serving and can be ignored.
-        List<String> outdated = membership.replicationState().outages().isEmpty() ? routers.outdated() : List.of();
         List<Holder> agreed = down.stream()
                 .filter(verifier::hasFailed)
-                .filter(holder -> routers.routersThatReach(holder.server()).isEmpty())
+                .filter(holder -> routers.routersThatMayReach(holder.server()).isEmpty())
                 .toList();
         Optional<Holder> withoutOutage = down.stream()
                 .filter(verifier::hasFailed)
                 .filter(holder -> reachesAtLeastHalf && !startsOutage(membership, List.of(holder)))
                 .findFirst();
-        if (!agreed.isEmpty() && outdated.isEmpty()) {
+        if (!agreed.isEmpty()) {
             publish(membership, agreed);
         } else if (withoutOutage.isPresent()) {
             publish(membership, List.of(withoutOutage.get()));
         } else if (verifier.hasFailed(down.get(0)) && isUnreachableFor(down.get(0), REPORT_DELAY_NANOS)) {
             publisher.reportProblem(describe(membership, down, "down")
                     + ", but a failover could make keys unavailable and is blocked by router "
-                    + (outdated.isEmpty()
-                            ? Formatting.list(
-                                            routers.routersThatReach(down.get(0).server()), MAX_LISTED)
-                                    + ", which is still connected to that node: check this router's network"
-                            : Formatting.list(outdated, MAX_LISTED)
-                                    + ", which runs an older release: upgrade or stop it"));
+                    + Formatting.list(routers.routersThatMayReach(down.get(0).server()), MAX_LISTED)
+                    + ", which has not reported that node as unreachable: check the network of both routers");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.clockwise.router.replication;
 
-import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.identity.IncarnationNames;
@@ -22,12 +21,8 @@ import java.util.random.RandomGenerator;
  *
  * @param name the incarnation as recorded in the topology document
  * @param previous the incarnation that the server had loaded from disk, or an empty string
- * @param dumpFormat the server's {@code DUMP} format version; release 1.0 copies only between equal formats
  */
-public record Incarnation(String name, String previous, int dumpFormat) {
-
-    /** Size of the DUMP footer: a two-byte version and an eight-byte checksum. */
-    private static final int DUMP_FOOTER_BYTES = 10;
+public record Incarnation(String name, String previous) {
 
     /**
      * Returns a server's incarnation, assigning a new one if it has none for its current run id. This makes the
@@ -41,25 +36,10 @@ public record Incarnation(String name, String previous, int dumpFormat) {
         return runId(client)
                 .thenCompose(runId -> ReplicationScript.claim(
                         client, IncarnationNames.next(runId, published, random), published, obsoleteState))
-                .thenCompose(reply -> {
+                .thenApply(reply -> {
                     List<Value> names = ((Value.Values) reply).values();
-                    return dumpFormat(client)
-                            .thenApply(format -> new Incarnation(
-                                    names.get(0).toString(), names.get(1).toString(), format));
+                    return new Incarnation(names.get(0).toString(), names.get(1).toString());
                 });
-    }
-
-    /** Returns the {@code DUMP} format version of a server that has an incarnation. */
-    static CompletableFuture<Integer> dumpFormat(NodeClient client) {
-        return client.execute("DUMP", ReservedKeys.REPLICATION).thenApply(reply -> {
-            if (!(reply instanceof Value.Text payload)) {
-                throw new ReplicationException(
-                        ReplicationException.Kind.EVICTED, "the replication state was just evicted or flushed");
-            }
-            byte[] bytes = payload.bytes();
-            return Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER_BYTES])
-                    | (Byte.toUnsignedInt(bytes[bytes.length - DUMP_FOOTER_BYTES + 1]) << 8);
-        });
     }
 
     /**

@@ -8,7 +8,6 @@ import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.io.Backoff;
 import dev.clockwise.router.membership.Holder;
-import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.text.Formatting;
@@ -182,7 +181,7 @@ final class RejoinDetector {
                             && isUp(holder)
                             && loop.nanoTime() - history.changedAtNanos
                                     >= REJOIN_BACKOFF.delayNanos(history.failures)) {
-                        return checkReadyToJoin(membership, holder, incarnation);
+                        return checkReadyToJoin(membership, holder);
                     }
                     return CompletableFuture.<Void>completedFuture(null);
                 });
@@ -197,7 +196,7 @@ final class RejoinDetector {
      * Marks a node as ready if every router can reach it. Otherwise, a router without a connection would fail the node
      * over again.
      */
-    private CompletableFuture<Void> checkReadyToJoin(Membership membership, Holder holder, Incarnation incarnation) {
+    private CompletableFuture<Void> checkReadyToJoin(Membership membership, Holder holder) {
         Holder peer = membership.holders().stream()
                 .filter(other -> other.receivesWrites() && membership.isReachable(other))
                 .findFirst()
@@ -208,25 +207,18 @@ final class RejoinDetector {
                         .anyMatch(other -> other.isInSync() && !membership.isReachable(other))) {
             return CompletableFuture.completedFuture(null);
         }
-        NodeClient peerClient = loop.connections().shared(peer.node()).client();
-        CompletableFuture<RouterList> routersAtPeer = RouterList.fetch(peerClient);
+        CompletableFuture<Map<String, Long>> versionsAtPeer =
+                RouterList.fetchVersions(loop.connections().shared(peer.node()).client());
         CompletableFuture<Map<String, Long>> versionsAtNode = RouterList.fetchVersions(
                 loop.connections().shared(holder.node()).client());
-        CompletableFuture<Integer> format = Incarnation.dumpFormat(peerClient);
-        return CompletableFuture.allOf(routersAtPeer, versionsAtNode, format).thenRun(() -> {
+        return CompletableFuture.allOf(versionsAtPeer, versionsAtNode).thenRun(() -> {
             // A server may still list a connection that its router has abandoned; such a connection has an old version.
-            List<String> disconnected = routersAtPeer.join().versions().entrySet().stream()
+            List<String> disconnected = versionsAtPeer.join().entrySet().stream()
                     .filter(router -> router.getValue() >= membership.version()
                             && versionsAtNode.join().getOrDefault(router.getKey(), -1L) < membership.version())
                     .map(Map.Entry::getKey)
                     .toList();
-            List<String> outdated = routersAtPeer.join().outdated();
-            if (format.join() != incarnation.dumpFormat() && !outdated.isEmpty()) {
-                publisher.reportProblem(holder + " stays out of sync, because its DUMP format is "
-                        + incarnation.dumpFormat()
-                        + " while " + peer + " uses " + format.join() + ", and router " + Formatting.list(outdated, 3)
-                        + " runs an older release that cannot copy between them: upgrade or stop that router");
-            } else if (!disconnected.isEmpty()) {
+            if (!disconnected.isEmpty()) {
                 publisher.reportProblem(
                         holder + " stays out of sync, because router " + Formatting.list(disconnected, 3)
                                 + " has no connection to it: check that router's network and log");

@@ -11,19 +11,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The live routers that are connected to one server. Immutable.
  *
  * @param versions the highest topology version among each router's connections, by router name
  * @param unreachable the servers that each router reports as unreachable
- * @param outdated the routers of release 1.0, recognized by not reporting reachability
  */
-public record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable, List<String> outdated) {
-    /** The time after connecting within which a router sends its first poll, unless it runs release 1.0. */
-    private static final int FIRST_POLL_SECONDS = 2;
-
+record RouterList(Map<String, Long> versions, Map<String, List<String>> unreachable) {
     /**
      * Idle time after which a router is considered dead. Live routers poll every second, whereas a server keeps dead
      * connections for minutes.
@@ -31,7 +26,7 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
     private static final int MAX_IDLE_SECONDS = 3;
 
     /** Fetches the list from a server. */
-    public static CompletableFuture<RouterList> fetch(NodeClient client) {
+    static CompletableFuture<RouterList> fetch(NodeClient client) {
         return connections(client).thenCombine(ReplicationScript.fetchRouterReports(client), (connections, reports) -> {
             Map<String, List<String>> unreachable = new HashMap<>();
             for (Value report : ((Value.Values) reports).values()) {
@@ -39,14 +34,7 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                 unreachable.put(
                         parts.get(0).toString(), List.of(parts.get(1).toString().split(" ", -1)));
             }
-            List<String> outdated = connections.stream()
-                    .filter(connection -> connection.number("age") >= FIRST_POLL_SECONDS)
-                    .map(connection -> connection.name().owner())
-                    .filter(router -> !unreachable.containsKey(router))
-                    .distinct()
-                    .sorted()
-                    .toList();
-            return new RouterList(versions(connections), unreachable, outdated);
+            return new RouterList(versions(connections), unreachable);
         });
     }
 
@@ -75,13 +63,7 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                 router,
                 servers,
                 (first, second) -> first.stream().filter(second::contains).toList()));
-        return new RouterList(
-                allVersions,
-                reports,
-                Stream.concat(outdated.stream(), other.outdated.stream())
-                        .filter(router -> !reports.containsKey(router))
-                        .distinct()
-                        .toList());
+        return new RouterList(allVersions, reports);
     }
 
     /** Reads only {@link #versions}. */
@@ -104,11 +86,10 @@ public record RouterList(Map<String, Long> versions, Map<String, List<String>> u
                 .collect(Collectors.toMap(ClientName::owner, ClientName::version, Math::max, TreeMap::new));
     }
 
-    /** Returns the routers that have reported being able to reach a server, or have just connected and will report. */
-    List<String> routersThatReach(String server) {
+    /** Returns the routers that have not reported a server as unreachable, including those without a recent report. */
+    List<String> routersThatMayReach(String server) {
         return versions.keySet().stream()
-                .filter(router -> !outdated.contains(router)
-                        && !unreachable.getOrDefault(router, List.of()).contains(server))
+                .filter(router -> !unreachable.getOrDefault(router, List.of()).contains(server))
                 .toList();
     }
 }

@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.ReplicationOptions;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;
@@ -232,7 +233,12 @@ class SlowReaderTest extends GatedRouterTestBase {
     void repliesThatWaitForReplicationAreDelivered(int megabytes) throws Exception {
         fleet.startReplicated(2, 2);
         ReplicationOptions replication = new ReplicationOptions(
-                ReplicationOptions.Acknowledge.ALL, 0, ReplicationOptions.Reads.PRIMARY, megabytes << 20);
+                ReplicationOptions.Acknowledge.ALL,
+                0,
+                ReplicationOptions.Reads.PRIMARY,
+                megabytes << 20,
+                LostKeys.FAIL,
+                null);
         startRouter(TopologySource.open(fleet.topologyFile().toString()), DEFAULTS.withReplication(replication), null);
         GatedClient client = newClient();
         client.roundTrips("SETRANGE large " + (megabytes * 1_000_000 - 1) + " x;");

@@ -172,21 +172,24 @@ class AvailabilityTest {
         }
     }
 
-    /** Simulates a 1.0 router, which sends health checks but does not report their results. */
+    /** The silent router keeps its connection busy, but sends no poll. */
     @Test
-    void aFailoverThatMakesKeysUnavailableWaitsForTheLastOldRouter() throws Exception {
+    void failoverThatMakesKeysUnavailableWaitsForARouterThatHasNotReported() throws Exception {
         try (ReplicatedRouter router = fleet.startReplicated(4, 2)) {
-            try (TestClient oldRouter = fleet.server("c").connect()) {
-                oldRouter.call("CLIENT SETNAME old/0123abcd,version:1");
-                until(() -> oldRouter.call("CLIENT INFO").matches("(?s).* age=[2-9].*"));
+            try (TestClient silentRouter = fleet.server("c").connect()) {
+                silentRouter.call("CLIENT SETNAME silent/0123abcd,version:1");
+                until(() -> silentRouter.call("CLIENT INFO").matches("(?s).* age=[2-9].*"));
                 fleet.kill("a");
                 router.awaitState("a", State.OUT_OF_SYNC);
                 fleet.kill("b");
 
-                until(() -> oldRouter.call("PING").startsWith("+")
+                until(() -> silentRouter.call("PING").startsWith("+")
                         && String.valueOf(
                                         router.redisRouter().replicationMeter().problem())
-                                .contains("router old/0123abcd, which runs an older release"));
+                                .contains("router silent/0123abcd"));
+                assertThat(router.redisRouter().replicationMeter().problem())
+                        .contains("which has not reported that node as unreachable")
+                        .doesNotContain("release");
                 assertThat(router.member("b").isInSync()).isTrue();
             }
             router.awaitState("b", State.OUT_OF_SYNC);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
@@ -180,8 +181,8 @@ class FailoverTest {
     @Tag("long")
     void writesAndQuorumReadsFailWithoutAQuorum() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(3))
-                .options(options ->
-                        options.withReplication(new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20)))
+                .options(options -> options.withReplication(
+                        new ReplicationOptions(Acknowledge.ALL, 2, Reads.QUORUM, 1 << 20, LostKeys.FAIL, null)))
                 .startReplicated(2);
         TestClient client = router.openClient();
         String key = router.keyStoredOn("k", "a", "b");
@@ -204,8 +205,8 @@ class FailoverTest {
     @Tag("long")
     void primaryAcknowledgmentSkipsReplicasButWaitCommandDoesNot() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(2))
-                .options(options ->
-                        options.withReplication(new ReplicationOptions(Acknowledge.PRIMARY, 0, Reads.PRIMARY, 1 << 20)))
+                .options(options -> options.withReplication(
+                        new ReplicationOptions(Acknowledge.PRIMARY, 0, Reads.PRIMARY, 1 << 20, LostKeys.FAIL, null)))
                 .startReplicated(2);
         TestClient client = router.openClient();
         String key = router.keyStoredOn("k", "a", "b");
@@ -225,8 +226,8 @@ class FailoverTest {
     @Tag("long")
     void rejectedCopyIsRetriedWithoutFailingItsBatch() throws Exception {
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(2))
-                .options(options ->
-                        options.withReplication(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024)))
+                .options(options -> options.withReplication(
+                        new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1024, LostKeys.FAIL, null)))
                 .startReplicated(2);
         TestClient client = router.openClient();
         String hashKey = router.keyStoredOn("h", "a");

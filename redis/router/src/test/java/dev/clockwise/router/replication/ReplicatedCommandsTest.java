@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
@@ -42,8 +43,8 @@ class ReplicatedCommandsTest {
     @BeforeAll
     static void start() throws Exception {
         router = fleet.newRouter(fleet.startNodes(3))
-                .options(options ->
-                        options.withReplication(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 100_000)))
+                .options(options -> options.withReplication(
+                        new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 100_000, LostKeys.FAIL, null)))
                 .startReplicated(2);
     }
 

@@ -70,8 +70,10 @@ class ChangedConnectionsTest extends OnTwoServers {
                 hour,
                 defaults.waiting(),
                 defaults.limits(),
-                null);
-        return new FleetOptions(nodes, options.policy(), NO_CHECKS, options.events());
+                null,
+                defaults.credentials());
+        return new FleetOptions(
+                nodes, options.policy(), NO_CHECKS, options.events(), options.replication(), options.readPolicy());
     }
 
     /** The reply arrives slowly but continuously, so the connection never looks idle. */

@@ -184,7 +184,7 @@ final class FleetEndpoint implements AdminEndpoint {
             KeyFlows flows = fleet.flows();
             json.object("move", () -> {
                 json.text("step", report.step()).number("done", report.done()).number("total", report.total());
-                // Not under "nodes", where earlier releases of clockwise status would count them as unavailable.
+                // Not under "nodes", because they serve no keys yet.
                 json.objects(
                         "joining",
                         fleet.table().joining().stream().limit(MAX_NODES).toList(),

@@ -63,7 +63,12 @@ class MonitoringExamplesTest {
         RedisServer serverB = fleet.startServer();
         ServedRouter router = ServedRouter.start(fleet.newRouter(List.of(node("a", serverA), node("b", serverB)))
                 .options(options -> new FleetOptions(
-                        options.nodes().withCredentials(tls), options.policy(), options.checks(), options.events())));
+                        options.nodes().withCredentials(tls),
+                        options.policy(),
+                        options.checks(),
+                        options.events(),
+                        options.replication(),
+                        options.readPolicy())));
         router.serve(ReplicationBootstrap.initialize(
                 router.revision().then(router.topology().withReplicas(2))));
         await().untilAsserted(() -> {

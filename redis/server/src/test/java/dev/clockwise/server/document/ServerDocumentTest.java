@@ -8,6 +8,7 @@ import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
+import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.route.MultiKeyRule;
@@ -80,7 +81,8 @@ class ServerDocumentTest {
         assertThat(cluster.insecure()).isTrue();
         assertThat(cluster.nodes().ca()).isEqualTo(Path.of("/etc/clockwise/nodes-ca.crt"));
         assertThat(document.clusters().get(1).replication())
-                .isEqualTo(new ReplicationOptions(Acknowledge.PRIMARY, 2, Reads.QUORUM, 256 << 10));
+                .isEqualTo(
+                        new ReplicationOptions(Acknowledge.PRIMARY, 2, Reads.QUORUM, 256 << 10, LostKeys.FAIL, null));
         assertThat(document.clusters().get(1).hotKeys())
                 .isEqualTo(new HotKeyOptions(
                         true, HotKeyOptions.Names.SHOWN, new NearCacheOptions(Duration.ofMillis(50), 4 << 20)));
@@ -132,7 +134,8 @@ class ServerDocumentTest {
         assertThat(cluster.healthChecks()).isEqualTo(new Checks(Duration.ofSeconds(1), 3, 3));
         assertThat(cluster.timeouts()).isEqualTo(new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(5)));
         assertThat(cluster.limits()).isEqualTo(ClientLimits.DEFAULT);
-        assertThat(cluster.replication()).isEqualTo(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20));
+        assertThat(cluster.replication())
+                .isEqualTo(new ReplicationOptions(Acknowledge.ALL, 0, Reads.PRIMARY, 1 << 20, LostKeys.FAIL, null));
         assertThat(cluster.hotKeys()).isEqualTo(new HotKeyOptions(true, HotKeyOptions.Names.HIDDEN, null));
         assertThat(cluster.users()).isEmpty();
         assertThat(cluster.allowedNetworks()).isEmpty();

@@ -28,11 +28,6 @@ public record ClientEntry(String line) {
         return ClientName.parse(text("name"));
     }
 
-    /** Returns whether a router has reported that it is reading this connection's replies late. */
-    public boolean isDelayed() {
-        return ClientName.isDelayed(text("name"));
-    }
-
     /** Returns whether the client is blocked in a command such as BRPOP. */
     public boolean isWaitingForKeys() {
         return hasFlag('b') && command().matches("b[lrz].*|xread.*");

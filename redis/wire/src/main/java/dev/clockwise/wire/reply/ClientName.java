@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 /**
  * The name of a Redis connection: {@code OWNER}, or {@code OWNER,version:N} if the connection is used to access keys.
  * Fencing (locking out routers that use an outdated topology) reads the version from this name. The format must not
- * change, because older releases read and write it.
+ * change, because routers of two releases share servers during an upgrade.
  *
  * @param owner the name without the version, which identifies the process that opened the connection
  * @param version the topology version used to route the connection's commands, or {@link #NO_VERSION}
@@ -32,15 +32,6 @@ public record ClientName(String owner, long version) {
         return VERSION.matcher(version).matches()
                 ? new ClientName(name.substring(0, label), Long.parseUnsignedLong(version))
                 : new ClientName(name, NO_VERSION);
-    }
-
-    /**
-     * Returns whether a router of release 1.3 has marked this name, because it has stopped reading the connection for a
-     * slow client. The mark is a leading zero in the version. Later releases never stop reading.
-     */
-    static boolean isDelayed(String name) {
-        ClientName parsed = parse(name);
-        return name.equals(parsed.owner + VERSION_LABEL + "0" + parsed.version);
     }
 
     public boolean hasVersion() {

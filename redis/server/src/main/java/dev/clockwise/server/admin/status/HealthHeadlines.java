@@ -102,7 +102,7 @@ public final class HealthHeadlines {
     private static Topic topicOf(Report report, List<RouterView> views) {
         HealthProblem problem = report.problem();
         if (report.view().isWaitingForStore(problem)) {
-            return new Topic(HealthCause.STALE_TOPOLOGY, null); // routers of earlier releases report the node as down
+            return new Topic(HealthCause.STALE_TOPOLOGY, null);
         }
         // An isolated router's problems say nothing about the nodes, unless a node's machine has refused a connection.
         HealthCause cause =

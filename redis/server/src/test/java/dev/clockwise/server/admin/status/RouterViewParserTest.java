@@ -13,87 +13,87 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RouterViewParserTest {
     @Test
     void refusalIsReadFromItsFieldRegardlessOfTheDetail() {
-        assertThat(isRefused(", \"connectionRefused\": true", "nothing listens"))
-                .isTrue();
-        assertThat(isRefused(", \"connectionRefused\": false", "Sentinel s:26379: Connection refused"))
-                .isFalse();
-    }
-
-    @Test
-    void refusalAtAnOlderRouterIsReadFromTheDetail() {
-        assertThat(isRefused("", "Connection refused")).isTrue();
-        assertThat(isRefused("", "connection timed out")).isFalse();
+        assertThat(isRefused(true, "nothing listens")).isTrue();
+        assertThat(isRefused(false, "Sentinel s:26379: Connection refused")).isFalse();
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            waitingForStore | stale-topology | is waiting for the topology store | the server has lost its fence, and the topology store is unreadable: keys
-            selectRefused   | node-refuses   | A new databases setting           | SELECT 3 is refused
-            clusterAway     | stale-topology | cluster topology cannot be read   | cluster://seed:6379: timed out
+            waitingForStore | stale-topology | is waiting for the topology store
+            selectRefused   | node-refuses   | A new databases setting
+            clusterAway     | stale-topology | cluster topology cannot be read
             """)
-    void adviceFollowsTheFieldAndOnlyWithoutItTheDetail(String field, String cause, String advice, String detail) {
-        assertThat(adviceFor(", \"" + field + "\": true", cause, "reworded")).contains(advice);
-        assertThat(adviceFor(", \"" + field + "\": false", cause, detail)).doesNotContain(advice);
-        assertThat(adviceFor("", cause, detail)).contains(advice);
-        assertThat(adviceFor("", cause, "reworded")).doesNotContain(advice);
+    void adviceFollowsTheField(String field, String cause, String advice) {
+        String status = status(cause, "a detail");
+
+        assertThat(adviceFor(with(status, field, "true"))).contains(advice);
+        assertThat(adviceFor(status)).doesNotContain(advice);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            unknown-keys    | If the data is this fleet | unexpected data: keys that are not known to belong to this fleet
-            removed-node    | If you have reused        | unexpected data: the server was last used for a node that is not in the topology
-            address-changed | restore their addresses   | the new address does not lead to the server that was in sync
+            unknown-keys    | If the data is this fleet
+            removed-node    | If you have reused
+            address-changed | restore their addresses
             """)
-    void identityRemedyFollowsTheFieldAndOnlyWithoutItTheDetail(String mismatch, String advice, String detail) {
-        String field = ", \"identityMismatch\": ";
-        assertThat(adviceFor(field + '"' + mismatch + '"', "wrong-server", "reworded"))
+    void identityRemedyFollowsTheField(String mismatch, String advice) {
+        String status = status("wrong-server", "a detail");
+
+        assertThat(adviceFor(with(status, "identityMismatch", '"' + mismatch + '"')))
                 .contains(advice);
-        assertThat(adviceFor(field + "null", "wrong-server", detail)).doesNotContain(advice, "accept");
-        assertThat(adviceFor("", "wrong-server", detail)).contains(advice);
+        assertThat(adviceFor(status)).doesNotContain(advice, "accept");
     }
 
     @Test
     void clusterOutageGivesTheAddressOfTheStoppedServer() {
-        RouterView view = parse("""
-                {"backend": "cluster", "version": 1, "storeAway": null, "routers": [], "move": null,
-                 "nodes": [{"id": "a", "address": "redis://live:1", "state": "refusing", "share": 0.5},
-                           {"id": "b", "address": "redis://dead:1", "state": "down", "share": 0.5}],
-                 "health": {"method": "exact", "problems": [
-                   {"cause": "cluster-down", "node": "a", "detail": "x", "unreadableShare": 1, "unwritableShare": 1}]}}
-                """);
-        assertThat(HealthHeadlines.of(new SuggestedCommands(List.of(view), true), Map.of())
-                        .get(0)
-                        .text())
-                .contains("dead:1")
-                .doesNotContain("live:1");
+        String nodes = node("a", "redis://live:1", "refusing") + "," + node("b", "redis://dead:1", "down");
+        String status =
+                with(with(status(nodes, "cluster-down", "x", 1), "backend", "\"cluster\""), "storeAway", "null");
+
+        assertThat(headlines(status).get(0).text()).contains("dead:1").doesNotContain("live:1");
     }
 
-    /** Adds the field to both the fleet and its node. */
-    private static String adviceFor(String field, String cause, String detail) {
-        RouterView view = parse("""
-                {"backend": "standalone", "version": 1, "storeAway": "%3$s", "routers": [], "move": null%1$s,
-                 "nodes": [{"id": "a", "state": "down", "share": 1%1$s}],
+    private static boolean isRefused(boolean refused, String detail) {
+        RouterView view = parse(with(status("node-down", detail), "connectionRefused", "" + refused));
+        return view.isRefused(view.health().problems().get(0));
+    }
+
+    private static String status(String cause, String detail) {
+        return status(node("a", "redis://a:1", "down"), cause, detail, 0);
+    }
+
+    private static String status(String nodes, String cause, String detail, int failingShare) {
+        return """
+                {"backend": "standalone", "version": 1, "topology": "t.yaml", "nodeOptions": "", "storeAway": "away",
+                 "clusterAway": false, "storeBehind": false, "replicationProblem": null, "routers": [], "move": null,
+                 "nodes": [%s],
                  "health": {"method": "exact", "problems": [
-                   {"cause": "%2$s", "node": "a", "detail": "%3$s", "unreadableShare": 0, "unwritableShare": 0}]}}
-                """.formatted(field, cause, detail));
-        return HealthHeadlines.of(new SuggestedCommands(List.of(view), true), Map.of())
-                .toString();
+                   {"cause": "%s", "node": "a", "detail": "%s", "unreadableShare": %4$d, "unwritableShare": %4$d}]}}
+                """.formatted(nodes, cause, detail, failingShare);
+    }
+
+    private static String node(String id, String address, String state) {
+        return """
+                {"id": "%s", "address": "%s", "state": "%s", "primary": null, "connectionRefused": false,
+                 "waitingForStore": false, "selectRefused": false, "identityMismatch": null, "sync": null, "share": 0.5}
+                """.formatted(id, address, state);
+    }
+
+    private static String with(String status, String field, String value) {
+        return status.replaceFirst("(\"" + field + "\": )[^,]*", "$1" + value);
+    }
+
+    private static String adviceFor(String status) {
+        return headlines(status).toString();
+    }
+
+    private static List<Headline> headlines(String status) {
+        return HealthHeadlines.of(new SuggestedCommands(List.of(parse(status)), true), Map.of());
     }
 
     private static RouterView parse(String status) {
         return RouterViewParser.parse(
                 "router",
                 ForeignDocument.parse(status, "router", DocumentFormat.JSON).mapping("status"));
-    }
-
-    private static boolean isRefused(String nodeFields, String detail) {
-        String status = """
-                {"backend": "standalone", "version": 1, "storeAway": null, "routers": [], "move": null,
-                 "nodes": [{"id": "a", "state": "down", "share": 1%s}],
-                 "health": {"method": "exact", "problems": [
-                   {"cause": "node-down", "node": "a", "detail": "%s", "unreadableShare": 1, "unwritableShare": 1}]}}
-                """.formatted(nodeFields, detail);
-        RouterView view = parse(status);
-        return view.isRefused(view.health().problems().get(0));
     }
 }
