@@ -1,6 +1,7 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
@@ -11,6 +12,7 @@ import dev.clockwise.server.RedisListenerOptions;
 import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.admin.http.AdminOptions;
+import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
@@ -37,13 +39,23 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Checks that no public command, flag, JSON field, route or metric is removed, by comparing them with a snapshot. */
+/**
+ * Checks that the commands, flags, settings, JSON fields, routes and metrics that the last release's manual shows still
+ * exist. The file {@code offered-names.txt} lists them.
+ */
 class OfferedNamesTest {
 
     private static final Path SNAPSHOT = Path.of("src/test/resources/offered-names.txt");
+
+    /** The listed names that were removed on purpose. Each needs an upgrade step in the changelog. */
+    private static final Set<String> BREAKS = Set.of();
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -61,15 +73,50 @@ class OfferedNamesTest {
     @Test
     void noSubcommandOrFlagWasRemoved() throws IOException {
         collectHelpNames("");
-        assertThat(Files.readAllLines(SNAPSHOT))
-                .filteredOn(name -> name.matches("(verb|flag) .*"))
-                .isNotEmpty()
-                .isSubsetOf(names);
+        assertThat(offered("verb|flag")).isNotEmpty().isSubsetOf(names);
+    }
+
+    static List<String> offeredSettings() throws IOException {
+        return offered("setting");
+    }
+
+    /** Puts an unknown field beside the setting, because the error then lists the fields of that mapping. */
+    @ParameterizedTest
+    @MethodSource("offeredSettings")
+    void noSettingWasRemoved(String name) {
+        String[] words = name.split(" ", -1);
+        boolean isServer = words[1].equals("server");
+        ObjectNode document = (ObjectNode) JsonMapper.shared().readTree(isServer ? """
+                {"clockwise": 1, "clusters": [{"name": "a", "topology": "t.yaml"}]}""" : """
+                {"clockwise": 1, "nodes": [{"id": "a"}]}""");
+        List<String> path = List.of(words[2].split("\\.", -1));
+        ObjectNode mapping = document;
+        for (String field : path.subList(0, path.size() - 1)) {
+            if (field.endsWith("[]")) {
+                ArrayNode list = mapping.withArrayProperty(field.replace("[]", ""));
+                mapping = list.isEmpty() ? list.addObject() : (ObjectNode) list.get(0);
+            } else {
+                if (field.equals("reroute")) {
+                    mapping.put("policy", "reroute"); // the section is rejected without it
+                }
+                mapping = mapping.withObjectProperty(field);
+            }
+        }
+        mapping.put("unknown", 1);
+
+        assertThatThrownBy(() -> {
+                    if (isServer) {
+                        ServerDocument.parse(document.toString(), Path.of("server.json"));
+                    } else {
+                        TopologyDocument.parse(document.toString(), "topology.json");
+                    }
+                })
+                .hasMessageMatching(".*, whose fields are (\\w+, )*" + path.get(path.size() - 1) + "[,:].*");
     }
 
     @Test
     @Tag("long")
-    void publicNamesMatchTheRecordedList() throws Exception {
+    void noJsonFieldRouteOrMetricWasRemoved() throws Exception {
         collectHelpNames("");
         String keys = ExampleFiles.keys(fleet.folder());
         for (String command : List.of(
@@ -112,12 +159,14 @@ class OfferedNamesTest {
         }
         collectReplicatedCommandNames();
         collectReplicatedAdminNames(fleet.folder().resolve("replicated.yaml"));
-        Path currentNamesFile = Files.write(Path.of("target", "offered-names.txt"), names);
-        List<String> recordedNames = Files.readAllLines(SNAPSHOT);
-        assertThat(names).as("an offered name must stay").containsAll(recordedNames);
-        assertThat(recordedNames)
-                .as("new names: copy %s to %s", currentNamesFile, SNAPSHOT)
-                .containsAll(names);
+        Files.write(Path.of("target", "offered-names.txt"), names);
+        assertThat(names).containsAll(offered("json|route|metric"));
+    }
+
+    private static List<String> offered(String kinds) throws IOException {
+        return Files.readAllLines(SNAPSHOT).stream()
+                .filter(name -> name.matches("(" + kinds + ") .*") && !BREAKS.contains(name))
+                .toList();
     }
 
     private void collectReplicatedCommandNames() throws Exception {

@@ -1,21 +1,12 @@
 /**
- * A router's options, and its view of all nodes. The supported API is:
+ * A router's options, and its view of all nodes. These types are public:
  *
  * <ul>
  *   <li>{@code FleetOptions}, with {@code Checks}, {@code FailurePolicy}, {@code ReadPolicy},
  *       {@code ReplicationOptions} and {@code FleetEvents}.
- *   <li>{@link dev.clockwise.router.fleet.Fleet} and what a program reads from it: {@code RoutingTable},
- *       {@code NodeStatus}, {@code NodeState} and, for resharding, {@code MovingKeys} and {@code MoveWaits}.
- * </ul>
- *
- * <p>The other types are internal. These are here because released signatures name them:
- *
- * <ul>
- *   <li>{@code Fleet} names {@code FleetLoop} (one event loop's view of the fleet), {@code IdentityGuard},
- *       {@code Readmission} and {@code ClusterFeed}.
- *   <li>{@code RoutingTable} names {@code Membership} and {@code SharedServers}.
- *   <li>{@code FleetLoop} and {@code ClusterFeed} in turn name {@code ConnectionRegistry}, {@code ConnectionPool},
- *       {@code TableWatcher} and {@code ConnectionPolicy}.
+ *   <li>{@link dev.clockwise.router.fleet.Fleet} and what other packages read from it, such as {@code RoutingTable},
+ *       {@code NodeStatus}, {@code MovingKeys} and {@code FleetLoop} (one event loop's view of the fleet). They are
+ *       internal.
  * </ul>
  *
  * <p>The rest both use and are used by the types above, so a separate package would form a cycle with this one. All are

@@ -2,8 +2,7 @@
  * Describes nodes and how to reach them: addresses, options, metrics, and the interfaces through which other code talks
  * to a server. The package {@code connection} implements the connections, and nothing here depends on it.
  *
- * <p>The supported API is {@code NodeOptions}, {@code NodeMeters} and {@code ConnectionStatus}. The other types are
- * internal:
+ * <p>Applications use {@code NodeOptions}. The other types are internal:
  *
  * <ul>
  *   <li>{@code NodeAddress}, {@code SentinelAddress}, {@code Endpoint} and {@code NodeCredentials} say where a node is
@@ -13,9 +12,6 @@
  *   <li>{@code Handshake} lets other packages check a new channel according to its {@code ConnectionRole}, and reject
  *       it with a {@code DisconnectReason}.
  * </ul>
- *
- * <p>Released signatures name {@code NodeCredentials}, {@code NodeMeter}, {@code Endpoint}, {@code Environment} and
- * {@code Handshake}, so these types cannot move to another package.
  */
 @NullMarked
 package dev.clockwise.router.node;
