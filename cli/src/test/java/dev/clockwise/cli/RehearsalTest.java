@@ -2,6 +2,9 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Topology;
+import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.mover.preflight.RehearsalCheck;
 import dev.clockwise.router.LocalRouter;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.testing.TestFleet;
@@ -9,6 +12,7 @@ import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
+import dev.clockwise.topology.document.Revision;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -266,20 +270,64 @@ class RehearsalTest {
 
     @Test
     @Tag("long")
-    void recordsThatAFullServerRejectsDoNotLookClean() throws Exception {
+    void aFullServerStoresAndClearsRecords() throws Exception {
         TestClient client = startRouter("");
         server.call("CONFIG SET maxmemory 1");
 
-        client.call("SINTER a:1 a:2");
+        client.call("SUNION a:1 a:2");
 
-        assertThat(rehearsal().get("warning").asString()).contains("could not be stored", "OOM");
+        assertThat(rehearsal().get("warning").isNull()).isTrue();
+        assertThat(check()).anyMatch(risk -> risk.contains("SUNION"));
+        assertThat(operator.run(0, "topology clear-rehearsal").text()).startsWith("Deleted 1 record.");
+        assertThat(failingCommands()).isEmpty();
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void recordsThatRoutersCannotStoreAreARisk() throws Exception {
+        startRouter("");
+        server.call("ACL SETUSER default -hset");
+        server.call("DEL " + ReservedKeys.REHEARSAL);
+
+        assertThat(rehearsal().get("warning").asString()).contains("could not be stored", "NOPERM");
         assertThat(rehearsal().get("since").isNull()).isTrue();
-        assertThat(operator.run(2, "topology clear-rehearsal").err()).contains("OOM", "not cleared");
-        assertThat(operator.run(1, growth().replace(" --yes", "")).text()).contains("warning (not-rehearsed)");
+        assertThat(check()).singleElement().asString().contains("have not stored their records");
+    }
 
-        server.call("CONFIG SET maxmemory 0");
-        Waits.until(() -> server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("sinter"));
-        assertThat(rehearsal().get("cause").asString()).isEqualTo("lost");
+    @Test
+    @Tag("long")
+    void theCheckWaitsForRoutersToRestoreEvictedRecords() throws Exception {
+        startRouter("").call("SUNION a:1 a:2");
+        assertThat(failingCommands()).containsExactly("sunion");
+
+        server.call("DEL " + ReservedKeys.REHEARSAL);
+
+        assertThat(check()).singleElement().asString().contains("SUNION");
+    }
+
+    @Test
+    @Tag("long")
+    void recordsThatNoRouterRemembersStopAMoveUntilTheyAreCleared() throws Exception {
+        startRouter("").call("SUNION a:1 a:2");
+        router.close();
+        Waits.until(() -> !server.call("CLIENT LIST").contains("version:"));
+        server.call("DEL " + ReservedKeys.REHEARSAL);
+
+        assertThat(operator.run(1, growth()).text()).contains("risk (rehearsal)", "records were lost");
+
+        operator.run(0, "topology clear-rehearsal");
+        assertThat(check()).isEmpty();
+    }
+
+    /** Returns the risks that the records show for a second node. */
+    private List<String> check() throws IOException {
+        Revision current = operator.revision();
+        Topology grown = current.topology().plus(TestFleet.node("two", 1));
+        return RehearsalCheck.of(current, grown, TestFleet::withLongTimeouts).findings().stream()
+                .filter(finding -> finding.level() == PreflightFinding.Level.RISK)
+                .map(PreflightFinding::text)
+                .toList();
     }
 
     @Test

@@ -5,9 +5,11 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.router.fence.ReservedHashes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.rehearsal.FailureCount;
 import dev.clockwise.router.rehearsal.RehearsalFormat;
 import dev.clockwise.router.rehearsal.RehearsalSettings;
 import dev.clockwise.router.rehearsal.RehearsalState;
@@ -16,6 +18,7 @@ import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.resp.Value;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +56,17 @@ public final class StoredRehearsal implements AutoCloseable {
         return RehearsalFormat.parse(client.await("HGETALL", RehearsalFormat.readFields(client.async())));
     }
 
+    /** Returns whether routers have recorded failing commands for a topology that are missing from a state. */
+    public boolean lacksFailures(RehearsalState state, Topology topology) {
+        RehearsalSettings settings = RehearsalSettings.of(RecentPlacements.of(topology));
+        return client.await("SCRIPT EXISTS", FailureCount.exceeds(client.async(), state, settings));
+    }
+
+    /** Waits between two reads. */
+    public void pause(Duration time) {
+        factory.delay(time.toNanos()).join();
+    }
+
     /** Returns the server's run id, as routers determine it. */
     public String runId() {
         Value info = client.send("INFO", "server"); // an error reply has no run id
@@ -65,17 +79,16 @@ public final class StoredRehearsal implements AutoCloseable {
     }
 
     /**
-     * Replaces the records with a new period, and returns their number. One transaction does both, because routers
+     * Replaces the records with a new period, and returns their number. One script does both, because routers
      * restore missing records.
      */
     public int clear(Topology topology, Instant now) {
         int records = read().records().size();
         RehearsalState cleared =
                 RehearsalState.cleared(RehearsalSettings.of(RecentPlacements.of(topology)), runId(), now);
-        client.call("MULTI");
-        client.call("DEL", ReservedKeys.REHEARSAL);
-        client.await("HSET", client.async().execute(RehearsalFormat.setCommand(RehearsalFormat.format(cleared))));
-        client.call("EXEC");
+        client.await(
+                "EVAL",
+                ReservedHashes.replace(client.async(), ReservedKeys.REHEARSAL, RehearsalFormat.format(cleared)));
         return records;
     }
 

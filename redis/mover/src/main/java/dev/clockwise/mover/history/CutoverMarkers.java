@@ -4,6 +4,7 @@ import static dev.clockwise.wire.reply.RespConversions.command;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.router.fence.ReservedHashes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -40,10 +41,6 @@ enum CutoverMarkers {
     private static final String KEY = ReservedKeys.REPLICATION;
     private static final Pattern MARKER = Pattern.compile("(\\d{1,19}) (\\S+)");
     private static final Pattern LIST = Pattern.compile("\\d{1,3}( \\d{1,3}){0,255}");
-
-    /** A server at {@code maxmemory} allows {@code HSET} in a script that has already run another write command. */
-    private static final String SET_WHEN_FULL_SCRIPT =
-            "redis.call('PERSIST', KEYS[1]) return redis.call('HSET', KEYS[1], unpack(ARGV))";
 
     /**
      * The value of a marker.
@@ -89,11 +86,11 @@ enum CutoverMarkers {
         IntFunction<List<String>> pairs = database ->
                 database == 0 ? List.of(field(0), value, listField(), list) : List.of(field(database), value);
         return sendInEach(server, marked, database -> command("HSET", KEY, pairs.apply(database)))
-                .thenCompose(replies -> replies.stream().anyMatch(CutoverMarkers::isOutOfMemory)
+                .thenCompose(replies -> replies.stream().anyMatch(ReservedHashes::isOutOfMemory)
                         ? sendInEach(
                                 server,
                                 marked,
-                                database -> command("EVAL", SET_WHEN_FULL_SCRIPT, 1, KEY, pairs.apply(database)))
+                                database -> ReservedHashes.setWhenFullCommand(KEY, pairs.apply(database)))
                         : completedFuture(replies))
                 .thenAccept(replies -> requireNoError(server, "HSET", replies));
     }
@@ -184,10 +181,6 @@ enum CutoverMarkers {
                     requireNoError(server, "SELECT", selects);
                     return results;
                 });
-    }
-
-    private static boolean isOutOfMemory(Value reply) {
-        return reply instanceof Value.Error error && error.text().startsWith("OOM ");
     }
 
     private static void requireNoError(AsyncNodeClient server, String command, List<Value> replies) {

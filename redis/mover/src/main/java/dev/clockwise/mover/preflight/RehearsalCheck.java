@@ -15,17 +15,20 @@ import dev.clockwise.router.rehearsal.RehearsalForecast;
 import dev.clockwise.router.rehearsal.RehearsalRecord;
 import dev.clockwise.router.rehearsal.RehearsalSettings;
 import dev.clockwise.router.rehearsal.RehearsalState;
+import dev.clockwise.router.rehearsal.RehearsalWriter;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the routers' rehearsal says about a move to several nodes.
@@ -36,6 +39,7 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
     public static final RehearsalCheck NONE = new RehearsalCheck(List.of(), List.of());
 
     private static final int MAX_LISTED = 3;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final String NOT_REHEARSED = "not-rehearsed";
     private static final String DOC_HINT = "see docs/reference/rehearsal.md";
 
@@ -56,8 +60,16 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
         }
         try (StoredRehearsal stored = new StoredRehearsal(node, options)) {
             RehearsalState state = stored.read();
+            Optional<String> loss = describeLoss(state, current.topology(), stored);
+            long retries = RehearsalWriter.RESTORE_TIME.dividedBy(RETRY_INTERVAL);
+            while (loss.isPresent() && retries-- > 0 && hasRouters(stored)) {
+                stored.pause(RETRY_INTERVAL);
+                state = stored.read();
+                loss = describeLoss(state, current.topology(), stored);
+            }
             RehearsalForecast forecast = RehearsalForecast.of(state, after);
             List<PreflightFinding> findings = new ArrayList<>(checkFailures(forecast));
+            loss.ifPresent(text -> findings.add(new PreflightFinding(RISK, "rehearsal", text)));
             findings.addAll(checkPeriod(state, after, stored));
             return new RehearsalCheck(findings, forecast.prefixesToUnshard());
         } catch (MoveException e) {
@@ -92,6 +104,34 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
         }
     }
 
+    /** Describes why the stored records may lack failures that routers have seen. */
+    private static Optional<String> describeLoss(RehearsalState state, Topology current, StoredRehearsal stored) {
+        if (currentPeriod(state, stored) == null && hasRouters(stored)) {
+            return Optional.of(
+                    "the connected routers have not stored their records of commands that would fail on several"
+                            + " nodes: remove the cause that clockwise status shows; " + DOC_HINT + "#lost-records");
+        }
+        return stored.lacksFailures(state, current)
+                ? Optional.of("routers have served commands that would fail on several nodes, but some of those records"
+                        + " were lost: run clockwise topology clear-rehearsal, and rehearse again; " + DOC_HINT
+                        + "#lost-records")
+                : Optional.empty();
+    }
+
+    /** Returns the checked period, unless it began before the server's last start. */
+    private static @Nullable CheckedPeriod currentPeriod(RehearsalState state, StoredRehearsal stored) {
+        CheckedPeriod period = state.period();
+        return period != null && period.runId().equals(stored.runId()) ? period : null;
+    }
+
+    private static boolean hasRouters(StoredRehearsal stored) {
+        try {
+            return !stored.routers().isEmpty();
+        } catch (MoveException clientListDenied) {
+            return true; // there is no evidence that none is connected
+        }
+    }
+
     private static List<PreflightFinding> checkFailures(RehearsalForecast forecast) {
         List<RehearsalRecord> resolvable = new ArrayList<>(forecast.failures());
         resolvable.removeAll(forecast.unresolved());
@@ -118,8 +158,8 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
     }
 
     private static List<PreflightFinding> checkPeriod(RehearsalState state, Placement after, StoredRehearsal stored) {
-        CheckedPeriod period = state.period();
-        if (period == null || !period.runId().equals(stored.runId())) {
+        CheckedPeriod period = currentPeriod(state, stored);
+        if (period == null) {
             return List.of(notRehearsed("no router has stored complete records since the server started"));
         }
         List<PreflightFinding> findings = new ArrayList<>();

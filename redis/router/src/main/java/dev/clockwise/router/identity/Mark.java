@@ -1,8 +1,8 @@
 package dev.clockwise.router.identity;
 
+import dev.clockwise.router.fence.ReservedHashes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.node.NodeClient;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,10 +31,6 @@ final class Mark {
     static final String ACCEPTED = "accepted";
 
     static final String CONFIRMED = "confirmed";
-
-    /** A server at {@code maxmemory} allows {@code HSET} in a script that has already run another write command. */
-    private static final String SET_WHEN_FULL_SCRIPT =
-            "redis.call('PERSIST', KEYS[1]) return redis.call('HSET', KEYS[1], unpack(ARGV))";
 
     private final Map<String, String> stored;
     private final Map<String, String> toSet = new TreeMap<>();
@@ -70,19 +66,11 @@ final class Mark {
 
     /** Sends the changes, if there are any. New fields are written first, so that the server is never unmarked. */
     CompletableFuture<?> write(NodeClient client) {
-        CompletableFuture<?> set = toSet.isEmpty() ? CompletableFuture.completedFuture(null) : writeNewFields(client);
+        CompletableFuture<?> set = toSet.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : ReservedHashes.set(client, ReservedKeys.REPLICATION, toSet);
         return toRemove.isEmpty()
                 ? set
                 : set.thenCompose(done -> client.execute("HDEL", ReservedKeys.REPLICATION, List.copyOf(toRemove)));
-    }
-
-    private CompletableFuture<?> writeNewFields(NodeClient client) {
-        List<String> pairs = new ArrayList<>();
-        toSet.forEach((field, value) -> pairs.addAll(List.of(field, value)));
-        return client.execute("HSET", ReservedKeys.REPLICATION, pairs)
-                .exceptionallyCompose(
-                        error -> NodeClient.CommandFailure.of(error).error().startsWith("OOM ")
-                                ? client.execute("EVAL", SET_WHEN_FULL_SCRIPT, 1, ReservedKeys.REPLICATION, pairs)
-                                : CompletableFuture.failedFuture(error));
     }
 }

@@ -120,19 +120,9 @@ public final class RehearsalFormat {
         return fields;
     }
 
-    private static String formatPrefixes(List<ShardPrefix> prefixes) {
+    static String formatPrefixes(List<ShardPrefix> prefixes) {
         return prefixes.isEmpty()
                 ? NO_PREFIXES
                 : prefixes.stream().map(ShardPrefix::hex).collect(Collectors.joining(","));
-    }
-
-    /** Returns the command that sets the given fields. */
-    public static byte[][] setCommand(Map<String, String> fields) {
-        return RespConversions.command(
-                "HSET",
-                ReservedKeys.REHEARSAL,
-                fields.entrySet().stream()
-                        .flatMap(field -> Stream.of(field.getKey(), field.getValue()))
-                        .toList());
     }
 }

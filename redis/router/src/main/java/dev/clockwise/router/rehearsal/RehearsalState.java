@@ -92,7 +92,7 @@ public record RehearsalState(@Nullable CheckedPeriod period, String clearToken, 
     }
 
     /** Returns the records that still hold under the given settings. */
-    private List<RehearsalRecord> recordsFor(RehearsalSettings settings) {
+    List<RehearsalRecord> recordsFor(RehearsalSettings settings) {
         return period != null && !period.settings().digest().equals(settings.digest())
                 ? List.of()
                 : records.values().stream()

@@ -1,6 +1,7 @@
 package dev.clockwise.router.rehearsal;
 
 import dev.clockwise.router.connection.NodeConnection;
+import dev.clockwise.router.fence.ReservedHashes;
 import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -21,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Synchronizes a router's records with the hash at the server: it reads the hash, and writes the fields that differ.
- * Routers that do so concurrently can lose a count, but not a record. Scripts and transactions are avoided, because the
- * preflight of a move would find them in the server's statistics. Thread-safe; the work runs in one event loop.
+ * Routers that do so concurrently can lose a count, but not a record. Thread-safe;
+ * the work runs in one event loop.
  */
 public final class RehearsalWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RehearsalWriter.class);
@@ -30,6 +32,9 @@ public final class RehearsalWriter implements AutoCloseable {
 
     /** The number of intervals after which a router without new records checks that the hash is intact. */
     private static final int IDLE_INTERVALS = 5;
+
+    /** The time within which every running router has restored the records that a server has lost. */
+    public static final Duration RESTORE_TIME = WRITE_INTERVAL.multipliedBy(IDLE_INTERVALS + 2);
 
     private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
 
@@ -43,6 +48,9 @@ public final class RehearsalWriter implements AutoCloseable {
     private CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
 
     private int idleIntervals;
+
+    /** The scripts of the {@link FailureCount} that were sent in the current period. */
+    private List<String> counted = List.of();
 
     /** Creates a writer, which is inactive until {@link #start} is called. */
     public RehearsalWriter(FleetLoop loop, RehearsalRecorder recorder) {
@@ -125,9 +133,16 @@ public final class RehearsalWriter implements AutoCloseable {
                 connection.runId(),
                 Instant.ofEpochMilli(System.currentTimeMillis()));
         logRestart(known.period(), stored.period(), next.period());
+        NodeClient client = connection.client();
+        List<String> scripts = FailureCount.scriptsOf(next, settings);
+        if (!scripts.equals(counted) || !Objects.equals(known.period(), next.period())) {
+            for (String script : scripts) {
+                CompletableFuture<?> unused = client.execute("SCRIPT", "LOAD", script); // an ACL may deny it
+            }
+            counted = scripts;
+        }
         known = next;
 
-        NodeClient client = connection.client();
         Map<String, String> fields = RehearsalFormat.format(next);
         Map<String, String> changed = new LinkedHashMap<>(fields);
         changed.entrySet().removeAll(storedFields.entrySet());
@@ -138,9 +153,9 @@ public final class RehearsalWriter implements AutoCloseable {
                 storedFields.keySet().containsAll(changed.keySet()) && !changed.containsKey(RehearsalFormat.PERIOD);
         CompletableFuture<?> written = changed.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : client.execute(RehearsalFormat.setCommand(changed)).whenComplete((reply, failure) -> {
+                : ReservedHashes.set(client, ReservedKeys.REHEARSAL, changed).whenComplete((reply, failure) -> {
                     if (failure != null && !onlyCountsChange) {
-                        // A full server rejects HSET but not HDEL. Without its period, the hash does not look complete.
+                        // Without its period, the hash does not look complete.
                         CompletableFuture<?> unused =
                                 client.execute("HDEL", ReservedKeys.REHEARSAL, RehearsalFormat.PERIOD);
                     }
@@ -160,7 +175,7 @@ public final class RehearsalWriter implements AutoCloseable {
         }
     }
 
-    /** Stops the timer, and writes the remaining records. Blocks briefly. Call this before closing the fleet. */
+    /** Stops the timer, and writes the records that the server lacks. Blocks briefly. Call this before closing the fleet. */
     @Override
     public void close() {
         Future<?> running = timer;
@@ -169,7 +184,8 @@ public final class RehearsalWriter implements AutoCloseable {
             return;
         }
         running.cancel(false);
-        if (!recorder.isEmpty() && !loop.eventLoop().inEventLoop()) {
+        if (!(recorder.isEmpty() && known.records().isEmpty())
+                && !loop.eventLoop().inEventLoop()) {
             refresh()
                     .completeOnTimeout(null, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
