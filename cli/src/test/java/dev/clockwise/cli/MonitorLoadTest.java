@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.clockwise.Node;
 import dev.clockwise.inspect.traffic.Coverage;
 import dev.clockwise.inspect.traffic.LiveMonitor;
 import dev.clockwise.inspect.traffic.TrafficAnalyzer;
@@ -15,14 +16,19 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import dev.clockwise.wire.reply.ClientEntry;
 import dev.clockwise.wire.reply.InfoReply;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
@@ -32,6 +38,8 @@ class MonitorLoadTest {
 
     /** MONITOR prints each of these bytes as four. */
     private static final byte[] BINARY_VALUE = new byte[100_000];
+
+    private static final long SIGTSTP_BIT = 1L << 19;
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -116,6 +124,75 @@ class MonitorLoadTest {
                 TrafficAnalyzer.of(null, operation -> {}),
                 twoBursts);
         assertThat(coverage.bursts()).isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void sampleContinuesAfterAServerWithAPasswordDropsABurst() throws Exception {
+        RedisServer server = fleet.startServer();
+        TestClient client = fleet.add(server.connect());
+        client.call("CONFIG SET requirepass secret");
+        LiveMonitor.Listener twoBursts = new LiveMonitor.Listener() {
+            private int bursts;
+
+            @Override
+            public void onClients(List<ClientEntry> clients) {
+                if (++bursts == 1) { // most of the output is still queued when RESET logs the reader out
+                    assertThatCode(() -> client.send(
+                                    "EVAL",
+                                    "for i = 1, 100 do redis.call('EXISTS', string.rep('\\1', 100000)) end"
+                                            + " redis.call('SUNION', 'a:1', 'a:2')",
+                                    "0"))
+                            .doesNotThrowAnyException();
+                }
+            }
+
+            @Override
+            public boolean continues(Duration elapsed) {
+                return bursts < 2 && elapsed.compareTo(Waits.TIMEOUT) < 0;
+            }
+        };
+        TrafficAnalyzer traffic = TrafficAnalyzer.of(null, operation -> {});
+
+        Coverage coverage = LiveMonitor.watch(
+                Node.of("a").withAddress("redis://:secret@127.0.0.1:" + server.port()),
+                TestFleet::withLongTimeouts,
+                traffic,
+                twoBursts);
+
+        assertThat(coverage.bursts()).isGreaterThanOrEqualTo(2);
+        assertThat(coverage.isCutShort()).isTrue();
+        assertThat(traffic.unseenCommands()).containsExactly("SUNION");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void ctrlZIsIgnoredOnlyDuringTheSample() throws Exception {
+        RedisServer server = fleet.startServer();
+        long before = ignoredSignals();
+        AtomicLong during = new AtomicLong();
+
+        LiveMonitor.watch(
+                TestFleet.node("a", server.port()),
+                TestFleet::withLongTimeouts,
+                TrafficAnalyzer.of(null, operation -> {}),
+                new LiveMonitor.Listener() {
+                    @Override
+                    public void onClients(List<ClientEntry> clients) {}
+
+                    @Override
+                    public boolean continues(Duration elapsed) {
+                        during.set(ignoredSignals());
+                        return false;
+                    }
+                });
+
+        assertThat(during.get() & SIGTSTP_BIT).isEqualTo(SIGTSTP_BIT);
+        assertThat(ignoredSignals()).isEqualTo(before);
+    }
+
+    private static long ignoredSignals() {
+        String status = Assertions.contentOf(new File("/proc/self/status"));
+        return Long.parseUnsignedLong(status.replaceFirst("(?s).*SigIgn:\\s*(\\w+).*", "$1"), 16);
     }
 
     @Test

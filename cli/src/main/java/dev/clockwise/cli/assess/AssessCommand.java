@@ -30,6 +30,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,8 +46,7 @@ import picocli.CommandLine.Parameters;
             "Find out which keys of an existing Redis are safe to shard.",
             "Samples the keys of every database, and watches the commands with MONITOR. Writes nothing to the server,"
                     + " and never prints or saves values.",
-            "On a busy or nearly full server, MONITOR runs in bursts. Do not suspend this command (Ctrl-Z): the server"
-                    + " would buffer all commands for it, and could evict keys or run out of memory."
+            "On a busy or nearly full server, MONITOR runs in bursts."
         },
         footer = {
             "  clockwise assess redis://10.0.0.1:6379 --out fleet",
@@ -170,9 +172,9 @@ public final class AssessCommand extends ReportCommand {
     }
 
     private Coverage watch(Node node, int duration, TrafficAnalyzer traffic) {
-        terminal.printErr(
-                "running MONITOR for " + duration + " s, which slows a busy server; stop it with Ctrl-C, not"
-                        + " Ctrl-Z: a server buffers all commands for a suspended process, and can evict keys or run out of memory");
+        terminal.printErr("running MONITOR for " + duration + " s, which slows a busy server; stop it with Ctrl-C");
+        // A terminal that Ctrl-S has stopped blocks its writer, which must not be the reader of MONITOR.
+        ExecutorService display = Executors.newSingleThreadExecutor();
         try {
             return LiveMonitor.watch(node, credentials::applyTo, traffic, new LiveMonitor.Listener() {
                 @Override
@@ -182,8 +184,9 @@ public final class AssessCommand extends ReportCommand {
 
                 @Override
                 public boolean continues(Duration elapsed) {
-                    showProgress(elapsed.toSeconds() + " of " + duration + " s, "
-                            + Formatting.plural(traffic.commands(), "command"));
+                    String progress = elapsed.toSeconds() + " of " + duration + " s, "
+                            + Formatting.plural(traffic.commands(), "command");
+                    display.execute(() -> showProgress(progress));
                     return elapsed.toSeconds() < duration;
                 }
             });
@@ -191,7 +194,8 @@ public final class AssessCommand extends ReportCommand {
             throw new CliException(
                     e.getMessage() + "; if MONITOR is not available, pass a saved log with --log FILE", e);
         } finally {
-            showProgress("");
+            CompletableFuture.runAsync(() -> showProgress(""), display).join();
+            display.shutdown();
         }
     }
 

@@ -64,6 +64,7 @@ record AssessReport(
     boolean hasProblem() {
         return safeRows().findAny().isEmpty()
                 || !rejectedChoices().isEmpty()
+                || !traffic.commandsInGaps().isEmpty()
                 || !traffic.requirements().unsupported().isEmpty();
     }
 

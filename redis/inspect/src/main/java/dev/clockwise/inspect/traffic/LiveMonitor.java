@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The reply to a PING queues behind the unread output, so the age of the last answered PING bounds the reader's lag.
  * A burst ends with RESET, which needs no permission and takes effect however congested the replies are. Its reply
- * proves that the server's buffer is empty, and no other burst starts before it. Confined to its own event loop.
+ * proves that the server's buffer is empty, and no other burst starts before it. A server with a password may instead
+ * drop the buffer and close the connection, because it allows a logged-out client only 1 KB of output. Confined to its own event loop.
  */
 public final class LiveMonitor {
 
@@ -88,13 +89,15 @@ public final class LiveMonitor {
     }
 
     /**
-     * Passes a server's commands, and the gaps between them, to {@code traffic}.
+     * Passes a server's commands, and the gaps between them, to {@code traffic}. Ctrl-Z is ignored meanwhile.
      *
      * @throws MoveException if INFO or MONITOR is denied, or a connection fails
      */
     public static Coverage watch(
             Node node, UnaryOperator<NodeOptions> options, TrafficAnalyzer traffic, Listener listener) {
-        try (NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
+        SuspendGuard guard = SuspendGuard.open();
+        try (guard;
+                NodeClientFactory factory = NodeClientFactory.unfenced(options)) {
             LiveMonitor monitor = new LiveMonitor(factory, node, traffic, listener);
             monitor.failOnError(factory.runOnEventLoop(monitor::start));
             return BlockingNodeClient.await(monitor.finished, Long.MAX_VALUE, () -> "MONITOR did not finish");
@@ -151,7 +154,7 @@ public final class LiveMonitor {
         cutShortReason = cutShortReason == null ? reason : cutShortReason;
     }
 
-    /** Ends the sample, or prepares the next burst. After {@code truncated} output, the buffer may not be free yet. */
+    /** Ends the sample, or prepares the next burst. The end of {@code truncated} output is part of the gap. */
     private void afterBurst(boolean truncated, long drainNanos) {
         burst = null;
         if (cutShortReason == null) {
@@ -160,7 +163,7 @@ public final class LiveMonitor {
         }
         failOnError(control.info("commandstats").thenAccept(calls -> {
             traffic.endBurst(calls, truncated);
-            if (duration == null && !truncated) {
+            if (duration == null) {
                 failOnError(connect(Math.max(MIN_GAP_NANOS, GAP_PER_DRAIN * drainNanos)));
             } else {
                 traffic.findUnseenCommands(calls);
@@ -252,8 +255,9 @@ public final class LiveMonitor {
         private @Nullable Void onPong(long sentNanos, @Nullable Throwable error) {
             if (error != null && state == State.RUNNING) {
                 finished.completeExceptionally(error);
+            } else if (error == null) {
+                readUntilNanos = sentNanos;
             }
-            readUntilNanos = sentNanos;
             return null;
         }
 
@@ -276,6 +280,7 @@ public final class LiveMonitor {
                 state = State.CLOSED;
                 client.abort();
                 if (truncated) {
+                    monitoredNanos -= startedNanos + runNanos - readUntilNanos;
                     cutShort(BACKLOG);
                 }
                 afterBurst(truncated, drainNanos);

@@ -14,13 +14,12 @@ import dev.clockwise.wire.reply.MonitorLine;
 import dev.clockwise.wire.reply.MonitorParser;
 import dev.clockwise.wire.resp.Request;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -50,7 +49,8 @@ public final class TrafficAnalyzer {
     private long commands;
     private long invalidLines;
     private @Nullable String missedKeysReason;
-    private final Set<String> seenCommands = new HashSet<>();
+    private final Map<String, Long> seenCalls = new HashMap<>();
+    private List<String> commandsInGaps = List.of();
     private List<String> unseenCommands = List.of();
     private InfoReply lifetimeCalls = new InfoReply(Map.of());
     private InfoReply initialCalls = new InfoReply(Map.of());
@@ -132,7 +132,7 @@ public final class TrafficAnalyzer {
                 commands--;
                 acceptTruncated(line);
             } else {
-                seenCommands.add(spec.name());
+                seenCalls.merge(spec.name(), 1L, Long::sum);
                 List<String> keys = findKeys(spec, request, line);
                 requirements.add(spec, request, line, inScript ? null : positions.refusal());
                 analyze(spec, request, line, keys, inScript);
@@ -265,9 +265,13 @@ public final class TrafficAnalyzer {
         transactions.endBurst(ranDuringSample("watch", calls), truncated && ranDuringSample("exec", calls));
     }
 
-    /** Finds the commands that can combine keys and ran only in the gaps, from the final INFO commandstats. */
+    /** Finds the commands that can combine keys and ran in the gaps, from the final INFO commandstats. */
     void findUnseenCommands(InfoReply calls) {
         unseenCommands = findUnseen(calls, name -> ranDuringSample(name, calls));
+        commandsInGaps = findCombining(calls, name -> {
+            long ran = calls.number("cmdstat_" + name) - initialCalls.number("cmdstat_" + name);
+            return ran != 0 && ran != seenCalls(name);
+        });
     }
 
     /** Adds the server's {@code INFO commandstats}, which includes rare commands and those that MONITOR hides. */
@@ -286,9 +290,16 @@ public final class TrafficAnalyzer {
     }
 
     private List<String> findUnseen(InfoReply calls, Predicate<String> ran) {
+        return findCombining(calls, name -> ran.test(name) && seenCalls(name) == 0);
+    }
+
+    private long seenCalls(String command) {
+        return seenCalls.getOrDefault(command.toLowerCase(Locale.ROOT), 0L);
+    }
+
+    private List<String> findCombining(InfoReply calls, Predicate<String> filter) {
         return countedCommands(calls)
-                .filter(name ->
-                        ran.test(name) && !seenCommands.contains(name.toLowerCase(Locale.ROOT)) && canCombineKeys(name))
+                .filter(name -> filter.test(name) && canCombineKeys(name))
                 .map(Operation::displayName)
                 .sorted()
                 .toList();
@@ -330,6 +341,11 @@ public final class TrafficAnalyzer {
     /** Returns the names of the commands that can combine keys and ran only in the gaps of a live sample. */
     public List<String> unseenCommands() {
         return unseenCommands;
+    }
+
+    /** Returns the names of the commands that can combine keys and ran at least once in the gaps of a live sample. */
+    public List<String> commandsInGaps() {
+        return commandsInGaps;
     }
 
     /** Returns why keys that belong together may not have been reported, if there is a known reason. */

@@ -28,6 +28,15 @@ class BurstBoundaryTest {
     }
 
     @Test
+    void aCommandThatWasSeenCanStillHaveRunInAGap() {
+        send("client", "RENAME a:1 a:2", "SUNION a:1 a:2");
+        traffic.findUnseenCommands(InfoReply.parse(
+                "cmdstat_rename:calls=2,usec=2\r\ncmdstat_sunion:calls=1,usec=1\r\ncmdstat_get:calls=9,usec=9"));
+        assertThat(traffic.unseenCommands()).isEmpty();
+        assertThat(traffic.commandsInGaps()).containsExactly("RENAME");
+    }
+
+    @Test
     void batchesStayPlainOnAServerWithoutWatch() {
         traffic.endBurst(calls("multi"), false);
         send("client", "MULTI", "SET a v", "SET b v", "EXEC");

@@ -8,6 +8,7 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
+import dev.clockwise.inspect.traffic.SuspendGuard;
 import dev.clockwise.mover.key.Key;
 import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.MonitorLine;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the write commands that a server executes, including those in scripts and transactions, using MONITOR. If it
@@ -51,8 +53,10 @@ public final class WriteMonitor {
     private String copierAddress = "";
     private String callerAddress = "";
     private long bytesSinceHeartbeat;
-    private boolean started;
     private boolean closed;
+
+    /** Null until MONITOR is started. */
+    private @Nullable SuspendGuard suspendGuard;
 
     /** Connects without starting MONITOR. {@code onWrite} receives a command's lower-case name and its arguments. */
     WriteMonitor(
@@ -74,10 +78,10 @@ public final class WriteMonitor {
 
     /** Starts MONITOR unless it is running. */
     CompletableFuture<Void> start() {
-        if (started || closed) {
+        if (suspendGuard != null || closed) {
             return done();
         }
-        started = true;
+        suspendGuard = SuspendGuard.open();
         // OPTIN tracks no keys. It makes the routers' TrackingGuard close this connection if the mover stalls.
         return reportFailure(client.execute("CLIENT", "TRACKING", "ON", "OPTIN")
                 .thenCompose(ok -> client.execute("INFO", "modules"))
@@ -177,5 +181,8 @@ public final class WriteMonitor {
     void close() {
         closed = true;
         client.close();
+        if (suspendGuard != null) {
+            suspendGuard.close();
+        }
     }
 }
