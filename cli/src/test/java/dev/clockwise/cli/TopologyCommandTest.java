@@ -50,7 +50,7 @@ class TopologyCommandTest {
 
     @Test
     @Tag("long")
-    void znodeThatIsOpenDespiteALoginIsReported() throws Exception {
+    void openZnodeIsNotCreatedWithALogin() throws Exception {
         try (Ensemble ensemble = Ensemble.start("zk", 1);
                 RedisServer server = RedisServer.start()) {
             write(
@@ -61,8 +61,9 @@ class TopologyCommandTest {
             assertThat(run(0, "topology apply -t STORE ~/first.yaml").err()).doesNotContain("open to everyone");
 
             store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
-            assertThat(run(0, "topology apply -t STORE ~/first.yaml").err())
-                    .contains("open to everyone", "topology-stores.md#permissions")
+            assertThat(run(2, "topology apply -t STORE ~/first.yaml").err())
+                    .hasLineCount(1)
+                    .contains("open to everyone", "topology-stores.md#permissions", "nothing was written")
                     .doesNotContain(SECRET);
         }
     }
@@ -75,7 +76,8 @@ class TopologyCommandTest {
                 RedisServer serverA = RedisServer.start();
                 RedisServer serverB = RedisServer.start();
                 TestClient connection = serverB.connect()) {
-            store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@");
+            store = ensemble.storeUri("/site/cache").replace("zk://", "zk://ana:" + SECRET + "@")
+                    + (scheme.equals("zk") ? "?acl=open" : "");
             write("embedded.yaml", EMBEDDED);
             assertThat(run(2, "topology apply -t STORE ~/embedded.yaml").err()).contains("only in a topology file");
             assertApplyHistoryAndRollback();

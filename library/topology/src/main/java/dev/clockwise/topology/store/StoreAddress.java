@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param passwordFile the reloaded password, or null if it does not come from a file
  * @param ca a PEM file of trusted certificates, or null for the JDK's defaults
  * @param identity a PEM file with the client's key and certificate
+ * @param acceptsOpenAcl whether the user has chosen to write a znode that is open to everyone
  * @hidden internal
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not recognize @hidden on types
@@ -42,14 +43,15 @@ public record StoreAddress(
         @Nullable Credential<String> passwordFile,
         boolean tls,
         @Nullable Path ca,
-        @Nullable Path identity) {
+        @Nullable Path identity,
+        boolean acceptsOpenAcl) {
 
     private static final String MEMBER = "(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?";
     private static final Pattern URI_PATTERN =
             Pattern.compile("(?<scheme>[A-Za-z-]+://)(?:(?<user>[^:@/?]*)(?::(?<password>.*))?@)?"
                     + "(?<members>" + MEMBER + "(?:," + MEMBER + ")*)"
                     + "(?<path>(?:/\\w[\\w.-]*)*)(?:\\?(?<options>[^@]*))?");
-    private static final Pattern OPTION = Pattern.compile("tls=true|(?:ca|identity|password-file)=.+");
+    private static final Pattern OPTION = Pattern.compile("tls=true|acl=open|(?:ca|identity|password-file)=.+");
 
     /** Creates an address whose password is not reloaded. */
     public StoreAddress(
@@ -61,7 +63,7 @@ public record StoreAddress(
             boolean tls,
             @Nullable Path ca,
             @Nullable Path identity) {
-        this(shown, members, path, user, password, null, tls, ca, identity);
+        this(shown, members, path, user, password, null, tls, ca, identity, false);
     }
 
     /** Parses a store URI. Error messages never include parts that may be secret. */
@@ -104,7 +106,16 @@ public record StoreAddress(
         Path identity = file(displayName, options, "identity");
         boolean tls = options.containsKey("tls") || ca != null || identity != null;
         return new StoreAddress(
-                displayName, members, parts.group("path"), user, password, passwordFile, tls, ca, identity);
+                displayName,
+                members,
+                parts.group("path"),
+                user,
+                password,
+                passwordFile,
+                tls,
+                ca,
+                identity,
+                options.containsKey("acl"));
     }
 
     private static String withPort(String displayName, String member, int defaultPort) {

@@ -2,6 +2,9 @@ package dev.clockwise.topology.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -27,6 +31,7 @@ import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
@@ -54,6 +59,8 @@ public final class ZooKeeperStore extends EnsembleStore {
 
     /** An upper bound on the size of one operation, excluding its path and content. */
     private static final int OPERATION_OVERHEAD_BYTES = 512;
+
+    private static final String PERMISSIONS_PAGE = "docs/reference/topology-stores.md#permissions";
 
     private interface Request<T> {
         T execute(ZooKeeper session) throws KeeperException, InterruptedException;
@@ -219,6 +226,7 @@ public final class ZooKeeperStore extends EnsembleStore {
                 List<Op> operations = new ArrayList<>();
                 List<ACL> acls;
                 if (expected == null) {
+                    requireProtection(readAcls(session, nearestAncestor(session, path)), null, document);
                     acls = createParent(session, path);
                     operations.add(Op.create(path, document, acls, CreateMode.PERSISTENT));
                 } else {
@@ -228,6 +236,7 @@ public final class ZooKeeperStore extends EnsembleStore {
                         return false;
                     }
                     acls = readAcls(session, path);
+                    requireProtection(acls, expected, document);
                     operations.add(Op.setData(path, document, stat.getVersion()));
                     Stream.concat(dropped.stream(), added.keySet().stream())
                             .filter(version -> children.contains(ENTRY_PREFIX + version))
@@ -243,6 +252,61 @@ public final class ZooKeeperStore extends EnsembleStore {
                 return false;
             }
         });
+    }
+
+    /**
+     * Refuses to create an open znode despite a login, and to put the first password into one. Other writes expose
+     * nothing new, so an existing fleet can always fail over.
+     */
+    private void requireProtection(List<ACL> acls, @Nullable Content replaced, byte[] document) {
+        String reason;
+        if (address.acceptsOpenAcl()) {
+            return;
+        } else if (replaced == null && isOpenDespiteLogin(acls)) {
+            reason = "the URI has a login";
+        } else if (isOpen(acls, ZooDefs.Perms.ALL)
+                && hasPassword(document)
+                && (replaced == null || !hasPassword(replaced.bytes()))) {
+            reason = "the topology has a password";
+        } else {
+            return;
+        }
+        throw new StoreException(
+                name(),
+                reason + ", but the znode "
+                        + (replaced == null
+                                ? "would be open to everyone: create its parent with an ACL"
+                                : "is open to everyone: set an ACL on it and its children")
+                        + " (" + PERMISSIONS_PAGE
+                        + "), or add the URI option acl=open to accept that; nothing was written");
+    }
+
+    /** A znode that everyone may only read is not open in this sense, because readers then need no login. */
+    private boolean isOpenDespiteLogin(List<ACL> acls) {
+        return !address.user().isEmpty() && isOpen(acls, ZooDefs.Perms.ALL & ~ZooDefs.Perms.READ);
+    }
+
+    private static boolean isOpen(List<ACL> acls, int anyOfPermissions) {
+        return acls.stream()
+                .anyMatch(acl -> acl.getId().getScheme().equals("world") && (acl.getPerms() & anyOfPermissions) != 0);
+    }
+
+    /** Returns whether a node's address has a password. A corrupt document is judged by its text. */
+    private boolean hasPassword(byte[] document) {
+        String text = new String(document, UTF_8);
+        if (!text.contains("@") && !text.contains("password=")) {
+            return false;
+        }
+        try {
+            Revision revision = TopologyDocument.parseRevision(document, name());
+            return Stream.concat(Stream.of(revision.topology()), revision.next().stream())
+                    .flatMap(topology -> topology.nodes().stream())
+                    .map(node -> Objects.requireNonNullElse(node.address(), ""))
+                    .anyMatch(
+                            uri -> uri.contains("password=") || (uri.contains("@") && !uri.contains("password-file=")));
+        } catch (DocumentException corrupt) {
+            return true;
+        }
     }
 
     /**
@@ -268,7 +332,7 @@ public final class ZooKeeperStore extends EnsembleStore {
      * Creates any missing ancestors of a path and returns the parent's ACLs. Each new znode inherits its parent's ACLs.
      */
     private static List<ACL> createParent(ZooKeeper session, String path) throws KeeperException, InterruptedException {
-        String parent = path.substring(0, Math.max(1, path.lastIndexOf('/')));
+        String parent = parentOf(path);
         if (session.exists(parent, false) == null) {
             try {
                 session.create(parent, new byte[0], createParent(session, parent), CreateMode.PERSISTENT);
@@ -277,6 +341,15 @@ public final class ZooKeeperStore extends EnsembleStore {
             }
         }
         return readAcls(session, parent);
+    }
+
+    private static String nearestAncestor(ZooKeeper session, String path) throws KeeperException, InterruptedException {
+        String parent = parentOf(path);
+        return session.exists(parent, false) == null ? nearestAncestor(session, parent) : parent;
+    }
+
+    private static String parentOf(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
     }
 
     private static List<ACL> readAcls(ZooKeeper session, String path) throws KeeperException, InterruptedException {
@@ -291,12 +364,10 @@ public final class ZooKeeperStore extends EnsembleStore {
     @Override
     public Optional<String> accessWarning() {
         try {
-            if (!address.user().isEmpty()
-                    && session().getACL(address.path(), null).stream()
-                            .anyMatch(acl -> acl.getId().getScheme().equals("world"))) {
-                return Optional.of(
-                        name()
-                                + " is open to everyone, with any Redis passwords in it, although the URI has a login: set an ACL, see docs/reference/topology-stores.md#permissions");
+            if (!address.user().isEmpty() && isOpen(session().getACL(address.path(), null), ZooDefs.Perms.ALL)) {
+                return Optional.of(name()
+                        + " is open to everyone, with any Redis passwords in it, although the URI has a login: set an ACL, see "
+                        + PERMISSIONS_PAGE);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -112,6 +112,44 @@ class StoreAccessTest {
         }
     }
 
+    @Test
+    void anOpenZnodeGetsNoPasswordAndIsNotCreatedWithALogin() throws Exception {
+        String plain = "clockwise: 1\nnodes: [{ id: a@b, address: 'redis://127.0.0.1:1' }]\n";
+        String secret = plain.replace("//", "//:s3cret@");
+        String sentinel =
+                plain.replace("redis://127.0.0.1:1", "redis-sentinel://127.0.0.1:1/a?sentinel-password=s3cret");
+        try (Ensemble ensemble = ZooKeeperEnsemble.start(1);
+                Store parent = open(ensemble.storeUri("/clockwise"));
+                Store withLogin = openAs("operator:s3cret@", ensemble);
+                Store anonymous = openAs("", ensemble)) {
+            assertRefusedAsOpen(withLogin, plain);
+            assertRefusedAsOpen(anonymous, secret);
+            assertThat(parent.read()).isEmpty();
+
+            assertThat(write(anonymous, null, 1, plain)).isTrue();
+            assertRefusedAsOpen(anonymous, secret);
+            assertRefusedAsOpen(withLogin, sentinel);
+            assertThat(anonymous.versions()).containsExactly(1L);
+            assertThat(write(withLogin, withLogin.read().orElseThrow(), 2, plain))
+                    .isTrue();
+
+            try (Store accepting = open(ensemble.storeUri("/clockwise/site") + "?acl=open")) {
+                assertThat(write(accepting, accepting.read().orElseThrow(), 3, secret))
+                        .isTrue();
+            }
+            assertThat(write(anonymous, anonymous.read().orElseThrow(), 4, secret.replace(":1'", ":2'")))
+                    .as("a fleet whose password is already exposed can fail over")
+                    .isTrue();
+        }
+    }
+
+    private static void assertRefusedAsOpen(Store store, String document) {
+        assertThatThrownBy(() -> write(store, store.read().orElse(null), 2, document))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContainingAll("open to everyone", "#permissions", "nothing was written")
+                .hasMessageNotContaining("s3cret");
+    }
+
     /** Rewrites a secret file and polls twice, because a change applies only after two identical polls. */
     private static void rewrite(Store store, Path file, String content) throws IOException {
         Files.writeString(file, content);
