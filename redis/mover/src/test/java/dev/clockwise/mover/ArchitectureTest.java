@@ -39,6 +39,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.io",
                         "java.lang..",
                         "java.math",
+                        "java.nio",
                         "java.nio.charset",
                         "java.nio.file",
                         "java.time..",

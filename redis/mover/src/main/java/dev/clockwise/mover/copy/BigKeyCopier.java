@@ -12,6 +12,7 @@ import dev.clockwise.mover.value.ChunkReader;
 import dev.clockwise.mover.value.DirtyMemberReader;
 import dev.clockwise.mover.value.HashWitnesses;
 import dev.clockwise.mover.value.KeySnapshot;
+import dev.clockwise.mover.value.KeyUsage;
 import dev.clockwise.mover.value.StreamChunkReader;
 import dev.clockwise.mover.value.WholeKeyReader;
 import java.util.ArrayList;
@@ -66,6 +67,12 @@ final class BigKeyCopier {
         long untrackedDigest;
         final HashWitnesses witnesses = new HashWitnesses();
 
+        /** The LFU counter, which the first chunk of each full copy sets. Later chunks would reset an idle time. */
+        @Nullable
+        KeyUsage counter;
+
+        boolean needsCounter;
+
         /** Whether the key waits for the hold, because a pause does not stop its changes. */
         boolean deferred;
 
@@ -74,6 +81,14 @@ final class BigKeyCopier {
 
         Entry(BigKey bigKey) {
             this.bigKey = bigKey;
+        }
+
+        List<byte[][]> withCounter(List<byte[][]> chunk, Key key) {
+            if (counter == null || !needsCounter || chunk.isEmpty()) {
+                return chunk;
+            }
+            needsCounter = false;
+            return counter.addTo(chunk, key);
         }
 
         boolean fieldsExpire() {
@@ -98,7 +113,7 @@ final class BigKeyCopier {
         this.batchSizer = source.newBatchSizer();
     }
 
-    void add(Key key, BigKey bigKey) {
+    void add(Key key, BigKey bigKey, @Nullable KeyUsage usage) {
         WholeKeyReader.requireFits(bigKey);
         if (!isBig(key)) {
             unreported.add(bigKey);
@@ -111,6 +126,7 @@ final class BigKeyCopier {
             members.connect();
         }
         big.bigKey = bigKey;
+        big.counter = usage != null && usage.metric() == KeyUsage.Metric.FREQ ? usage : null;
         stale.add(key);
     }
 
@@ -274,6 +290,7 @@ final class BigKeyCopier {
             }
             source.dirtyTracker().recordType(snapshot);
             long offset = source.clockSkew(source.targetOf(key)).offsetMillis();
+            big.needsCounter = !dirtyMembersOnly;
             if (dirtyMembersOnly) {
                 return members.drain(key)
                         .thenCompose(tracked -> tracked.isEmpty()
@@ -333,7 +350,10 @@ final class BigKeyCopier {
             long before = source.bytes();
             CompletableFuture<Void> written = hasUnknownChanges(reader.key())
                     ? done()
-                    : source.write(target, commands, rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
+                    : source.write(
+                            target,
+                            big.withCounter(commands, reader.key()),
+                            rejectedKey -> target.failUnsupported(rejectedKey, reader.type()));
             long bytes = source.bytes() - before;
             source.scheduler().deferUntil(source.throttle(0, bytes));
             return written.thenApply(ignored -> bytes);

@@ -103,7 +103,7 @@ final class CopySource {
                 2); // one batch is read while another is written
         this.scan = newScan();
         this.batchSizer = newBatchSizer();
-        this.reader = new BatchReader(server, dirtyTracker::markClean);
+        this.reader = new BatchReader(server, sourceServer.usageMetric(), dirtyTracker::markClean);
         this.ledger = new KeyLedger(ledgerBytes);
         this.expiries = new ExpiryTracker(server, ledger);
         this.bigKeys = new BigKeyCopier(this, dirtyMembers);
@@ -223,7 +223,7 @@ final class CopySource {
         for (KeySnapshot snapshot : snapshots) {
             track(snapshot);
             if (snapshot.bigKeyDetails() != null) {
-                bigKeys.add(snapshot.key(), snapshot.bigKeyDetails());
+                bigKeys.add(snapshot.key(), snapshot.bigKeyDetails(), snapshot.usage());
             } else {
                 if (bigKeys.remove(snapshot.key())) {
                     shrunk.add(snapshot.key());

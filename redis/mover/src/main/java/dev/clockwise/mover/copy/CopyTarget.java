@@ -12,6 +12,7 @@ import dev.clockwise.mover.server.CopyConnection;
 import dev.clockwise.mover.tracking.InvalidationFeed;
 import dev.clockwise.mover.value.ElementCommands;
 import dev.clockwise.mover.value.KeySnapshot;
+import dev.clockwise.mover.value.StringDump;
 import dev.clockwise.wire.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
@@ -70,16 +71,22 @@ final class CopyTarget {
         List<Key> absent = new ArrayList<>();
         for (KeySnapshot snapshot : snapshots) {
             long expiry = snapshot.expiry() < 0 ? 0 : snapshot.expiry() + clockOffsetMillis;
+            boolean isString = snapshot.type().equals(KeySnapshot.STRING);
             if (snapshot.isAbsent()) {
                 absent.add(snapshot.key());
             } else if (snapshot.elements() != null) {
-                commands.addAll(ElementCommands.commands(
-                        snapshot.key(), snapshot.type(), snapshot.elements(), clockOffsetMillis));
+                commands.addAll(withUsage(
+                        snapshot,
+                        ElementCommands.commands(
+                                snapshot.key(), snapshot.type(), snapshot.elements(), clockOffsetMillis)));
                 if (expiry != 0) {
                     commands.add(command("PEXPIREAT", snapshot.key(), expiry));
                 }
-            } else if (!snapshot.type().equals(KeySnapshot.STRING)) {
-                commands.add(command("RESTORE", snapshot.key(), expiry, snapshot.value(), "REPLACE", "ABSTTL"));
+            } else if (!isString || snapshot.usage() != null) {
+                byte[] payload = isString ? StringDump.of(snapshot.value()) : snapshot.value();
+                commands.addAll(withUsage(
+                        snapshot,
+                        List.<byte[][]>of(command("RESTORE", snapshot.key(), expiry, payload, "REPLACE", "ABSTTL"))));
             } else if (expiry != 0) {
                 commands.add(new byte[][] {
                     SET, snapshot.key().bytes(), snapshot.value(), PXAT, RespConversions.toArgument(expiry)
@@ -96,6 +103,10 @@ final class CopyTarget {
             commands.add(command("UNLINK", absent));
         }
         return commands;
+    }
+
+    private static List<byte[][]> withUsage(KeySnapshot snapshot, List<byte[][]> creation) {
+        return snapshot.usage() == null ? creation : snapshot.usage().addTo(creation, snapshot.key());
     }
 
     /**

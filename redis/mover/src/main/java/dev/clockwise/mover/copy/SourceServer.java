@@ -9,6 +9,7 @@ import dev.clockwise.mover.server.CopyConnection;
 import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.mover.tracking.InvalidationFeed;
+import dev.clockwise.mover.value.KeyUsage;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.wire.resp.PackedStrings;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A source server, with the connections that its databases share. A {@link CopySource} copies each database. Confined
@@ -39,6 +41,7 @@ final class SourceServer {
 
     private Map<Integer, Long> initialKeyCounts = Map.of();
     private boolean cache;
+    private KeyUsage.@Nullable Metric usageMetric;
 
     SourceServer(CopySource.Shared shared, Node node) {
         this.shared = shared;
@@ -75,6 +78,7 @@ final class SourceServer {
                 .thenCompose(unused -> readKeyCounts().thenAcceptBoth(connection.info("memory"), (keys, memory) -> {
                     initialKeyCounts = keys;
                     cache = EvictionScope.of(memory) == EvictionScope.ALL_KEYS;
+                    usageMetric = KeyUsage.Metric.of(memory).orElse(null);
                 }))
                 .thenCompose(known -> concurrently(
                         shared.targets().values(),
@@ -134,6 +138,11 @@ final class SourceServer {
     /** Returns whether the server is a cache: it has a memory limit and an {@code allkeys-*} eviction policy. */
     boolean isCache() {
         return cache;
+    }
+
+    /** Returns the metric by which the server evicts, if any. */
+    KeyUsage.@Nullable Metric usageMetric() {
+        return usageMetric;
     }
 
     /** Closes the connections. Thread-safe. */

@@ -10,10 +10,14 @@ import dev.clockwise.wire.resp.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads batches of queued keys from a source. While most keys are strings, it pipelines GETRANGE, which costs the server a fraction of the {@link KeySnapshot} script and cannot return a huge value. The script reads all other keys.
@@ -33,14 +37,19 @@ public final class BatchReader {
     private static final double MIN_STRING_SHARE = 0.75;
     private static final byte[] GETRANGE = toArgument("GETRANGE");
     private static final byte[] PEXPIRETIME = toArgument("PEXPIRETIME");
+    private static final byte[] OBJECT = toArgument("OBJECT");
     private static final byte[] ZERO = toArgument(0);
 
     private final CopyConnection server;
+    private final KeyUsage.@Nullable Metric metric;
     private final Consumer<Key> markClean;
     private final Deque<Key> queue = new ArrayDeque<>();
 
     /** The keys that a pipeline could not read. */
     private final Deque<Key> scriptQueue = new ArrayDeque<>();
+
+    /** The usage of each key that was taken but not yet read. The first attempt to read a key changes its usage. */
+    private final Map<Key, KeyUsage> usages = new HashMap<>();
 
     private boolean mostlyStrings;
     private long meanStringBytes;
@@ -54,7 +63,9 @@ public final class BatchReader {
     /** The number of keys that the script is given. It reads as many of them as fit in its time budget. */
     private int scriptKeys = 3 * MIN_SCRIPT_KEYS;
 
-    public BatchReader(CopyConnection server, Consumer<Key> markClean) {
+    /** Creates a reader. With a {@code metric}, the snapshots include the keys' usage. */
+    public BatchReader(CopyConnection server, KeyUsage.@Nullable Metric metric, Consumer<Key> markClean) {
+        this.metric = metric;
         this.server = server;
         this.markClean = markClean;
     }
@@ -84,13 +95,15 @@ public final class BatchReader {
         if (usesPipeline() && !fromScriptQueue) {
             long bytesPerKey = (hasExpiringKeys ? 2L : 1L) * BYTES_PER_MICRO + meanStringBytes;
             pipelineKeys = (int) Math.min(maxKeys, 1 + (long) micros * BYTES_PER_MICRO / bytesPerKey);
-            return readStrings(take(queue, pipelineKeys));
+            return withUsage(take(queue, pipelineKeys), this::readStrings);
         }
         Deque<Key> from = fromScriptQueue ? scriptQueue : queue;
         List<Key> keys = take(from, Math.min(Math.min(maxKeys, scriptKeys), KeySnapshot.maxKeysFor(micros)));
-        return (byElements
-                        ? KeySnapshot.readElements(server, keys, micros)
-                        : KeySnapshot.readValues(server, keys, micros))
+        return withUsage(
+                        keys,
+                        taken -> byElements
+                                ? KeySnapshot.readElements(server, taken, micros)
+                                : KeySnapshot.readValues(server, taken, micros))
                 .thenApply(snapshots -> {
                     from.addAll(keys.subList(snapshots.size(), keys.size()));
                     scriptKeys = snapshots.size() < keys.size()
@@ -100,6 +113,29 @@ public final class BatchReader {
                         recordMix(snapshots, snapshots.size());
                     }
                     return snapshots;
+                });
+    }
+
+    /** Pipelines OBJECT before a read. If the server rejects it, as after a change of policy, the usage is unknown. */
+    private CompletableFuture<List<KeySnapshot>> withUsage(
+            List<Key> keys, Function<List<Key>, CompletableFuture<List<KeySnapshot>>> read) {
+        KeyUsage.Metric tracked = metric;
+        if (tracked == null) {
+            return read.apply(keys);
+        }
+        byte[] subcommand = toArgument(tracked.name());
+        return server.pipeline(keys.stream()
+                        .map(key -> new byte[][] {OBJECT, subcommand, key.bytes()})
+                        .toList())
+                .thenCombine(read.apply(keys), (replies, snapshots) -> {
+                    for (int i = 0; i < keys.size(); i++) {
+                        if (replies.get(i) instanceof Value.Number usage) {
+                            usages.putIfAbsent(keys.get(i), new KeyUsage(tracked, usage.number()));
+                        }
+                    }
+                    return snapshots.stream()
+                            .map(snapshot -> snapshot.withUsage(usages.remove(snapshot.key())))
+                            .toList();
                 });
     }
 

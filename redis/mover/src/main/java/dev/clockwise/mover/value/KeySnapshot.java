@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the string or the {@code DUMP} payload; empty for a missing or big key
  * @param elements the input for {@link ElementCommands}, if the key was read by elements
  * @param bigKeyDetails the key's size, if it is big
+ * @param usage the key's usage before it was read, if its server evicts by that
  */
 @SuppressWarnings("ArrayRecordComponent") // snapshots are never compared with equals
 public record KeySnapshot(
@@ -31,7 +32,8 @@ public record KeySnapshot(
         long expiry,
         byte[] value,
         @Nullable List<Value> elements,
-        @Nullable BigKey bigKeyDetails) {
+        @Nullable BigKey bigKeyDetails,
+        @Nullable KeyUsage usage) {
     public static final String STRING = "string";
     public static final String STREAM = "stream";
 
@@ -144,6 +146,20 @@ public record KeySnapshot(
             end
             return out
             """.replaceAll("\n +", "\n"));
+
+    public KeySnapshot(
+            Key key,
+            String type,
+            long expiry,
+            byte[] value,
+            @Nullable List<Value> elements,
+            @Nullable BigKey bigKeyDetails) {
+        this(key, type, expiry, value, elements, bigKeyDetails, null);
+    }
+
+    KeySnapshot withUsage(@Nullable KeyUsage newUsage) {
+        return new KeySnapshot(key, type, expiry, value, elements, bigKeyDetails, newUsage);
+    }
 
     /** Reads as many of the keys as fit in the time budget, and at least one. */
     public static CompletableFuture<List<KeySnapshot>> readValues(

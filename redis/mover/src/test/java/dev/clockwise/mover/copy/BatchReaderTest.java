@@ -59,7 +59,8 @@ class BatchReaderTest extends TwoServers {
     void hugeStringAmongSmallOnesIsNotReadWhole() throws IOException {
         repeatOnSource(1000, "SET k# #");
         run(atSource, "SETRANGE k700 30000000 x");
-        BatchReader reader = new BatchReader(new CopyConnection(nodes.newClient(from), new AbortSignal()), key -> {});
+        BatchReader reader =
+                new BatchReader(new CopyConnection(nodes.newClient(from), new AbortSignal()), null, key -> {});
         IntStream.rangeClosed(1, 1000).forEach(i -> reader.add(new Key(("k" + i).getBytes(UTF_8))));
         List<KeySnapshot> snapshots = new ArrayList<>();
         while (reader.queuedKeys() > 0) {

@@ -8,6 +8,8 @@ import dev.clockwise.Node;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.TestClient;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,6 +53,40 @@ class EvictingTargetTest {
         assertThat(outcome.status()).isEqualTo(MoveOutcome.Status.FAILED);
         assertThat(outcome.problem()).contains("node \"c\"", "has evicted", "raise its maxmemory");
         router.assertPlaced(KEYS, VALUE);
+    }
+
+    @Test
+    void aNewServerGetsTheLfuCounters() throws Exception {
+        ReplicatedRouter router = startAndReplicate(fleet, 2, 2);
+        fleet.callAllNodes("CONFIG SET maxmemory-policy allkeys-lfu");
+        fleet.callAllNodes("CONFIG SET lfu-log-factor 0");
+        router.fill(20, "v");
+        TestClient client = router.openClient();
+        for (int i = 0; i < 20; i++) {
+            client.call("RPUSH list" + i + " v");
+            client.call("SET expiring" + i + " v EX 100000");
+        }
+        List<String> keys = keysOf("a");
+        for (int read = 0; read < 50; read++) {
+            fleet.callAllNodes("TOUCH " + String.join(" ", keys));
+        }
+        Node cache = startSmallCache();
+
+        assertThat(tryMove(router, topology -> topology.plus(cache)).status()).isEqualTo(MoveOutcome.Status.MOVED);
+
+        assertThat(keysOf("c")).isNotEmpty().allSatisfy(key -> {
+            assertThat(fleet.callNode("c", "OBJECT FREQ " + key)).matches(":[4-9]\\d\\s*");
+            assertThat(fleet.callNode("c", "TTL " + key))
+                    .matches(key.startsWith("expiring") ? ":\\d{5,6}\\s*" : ":-1\\s*");
+        });
+        router.assertPlaced(20, "v");
+    }
+
+    private List<String> keysOf(String node) throws Exception {
+        return fleet.callNode(node, "KEYS [kle]*")
+                .lines()
+                .filter(line -> line.matches("[kle].*"))
+                .toList();
     }
 
     @Test

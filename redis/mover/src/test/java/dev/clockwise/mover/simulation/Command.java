@@ -30,7 +30,9 @@ record Command(List<String> args) {
 
     /** Returns whether this calls the given operation of the replication script; see {@link ModelScript}. */
     boolean isOperation(String operation) {
-        return is(NODE_SCRIPT) && arg(ModelScript.OPERATION_ARG).equals(operation);
+        // The model server has no LFU counters, so the take of a resync is like any other.
+        return is(NODE_SCRIPT)
+                && arg(ModelScript.OPERATION_ARG).replace("-resync", "").equals(operation);
     }
 
     /** Returns a copy with one argument replaced. */

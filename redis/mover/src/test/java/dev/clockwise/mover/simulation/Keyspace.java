@@ -80,6 +80,7 @@ final class Keyspace {
             case "SCAN" -> scan(entries.navigableKeySet(), key);
             case "SSCAN" -> scan(new TreeSet<>(fields(key).keySet()), command.arg(2));
             case "DUMP" -> exists(key) ? Resp.bulkString(valueOf(key) + DUMP_FOOTER) : null;
+            case "OBJECT" -> Resp.error("ERR the model has no eviction policy");
             case "HGET" ->
                 Optional.ofNullable(fields(key).get(command.arg(2)))
                         .map(Resp::bulkString)

@@ -171,7 +171,7 @@ final class Transfer {
             }
         }
         CompletableFuture<?> unused = ReplicationScript.call(
-                        sourceClient, byElements ? "take-elements" : "take", membership, source, arguments)
+                        sourceClient, takeOperation(), membership, source, arguments)
                 .thenAccept(reply -> {
                     List<Value> result = ((Value.Values) reply).values();
                     writeToTargets(
@@ -184,6 +184,11 @@ final class Transfer {
                         items.forEach(item -> item.complete(described));
                     }
                 });
+    }
+
+    private String takeOperation() {
+        String operation = byElements ? "take-elements" : "take";
+        return resyncOnly ? operation + "-resync" : operation;
     }
 
     /**

@@ -5,7 +5,7 @@
 -- Routers of different releases share a server, so the stored state, which node/state.lua describes, must not change.
 local call, ARGV = redis.call, ARGV
 local operation = ARGV[1]
-local isTake = operation == 'take' or operation == 'take-elements'
+local isTake = operation == 'take' or operation:sub(1, 5) == 'take-'
 -- @include node/state.lua
 
 -- At maxmemory, the server rejects a script's first write if it may allocate. SET XX detects that without changing
@@ -79,10 +79,11 @@ end
 ---- Operations that have passed both checks ----
 
 -- take: reads keys and a new sequence number on their primary (K3). take-elements avoids DUMP for collections.
+-- With the suffix -resync, both also read LFU counters.
 if isTake then
   -- @include node/take.lua
   local hintCount, firstKeyIndex = tonumber(ARGV[5]), 6
-  return take(hintCount, firstKeyIndex, operation == 'take-elements')
+  return take(hintCount, firstKeyIndex, operation:find('-elements', 1, true), operation:find('-resync', 1, true))
 end
 
 -- put: writes the result of a take on a replica, except for keys that have a newer value (K4, K5).

@@ -18,7 +18,7 @@ local function exceedsMemory(firstPairIndex, firstRecordIndex)
   end
   for i = firstRecordIndex, #ARGV, 4 do
     local key, encoding, _, value = unpack(ARGV, i, i + 3)
-    if grows(key, value, encoding == 'string' and 'STRLEN' or 'DUMP') then return true end
+    if grows(key, value, encoding:find('^string') and 'STRLEN' or 'DUMP') then return true end
   end
   return false
 end
@@ -71,8 +71,10 @@ local function put(version, primary, sequenceText, firstPairIndex, firstRecordIn
     for i = firstRecordIndex, #ARGV, 4 do
       local key, encoding, ttl, value = ARGV[i], ARGV[i + 1], ARGV[i + 2], ARGV[i + 3]
       if not hasNewerValue[key] then
-        local errorReply = writeRecord(key, encoding, ttl, value)
+        local plainEncoding, counter = encoding:match('^(.*) freq (%d+)$')
+        local errorReply = writeRecord(key, plainEncoding or encoding, ttl, value)
         if errorReply then return errorReply end
+        if counter then setCounter(key, ttl, counter) end
         count = count + 1
         written[count] = key
       end

@@ -10,8 +10,8 @@ end
 -- Reads the keys from ARGV[firstKeyIndex] on, and records the first hintCount of them as hints (K10).
 -- Returns a new sequence number, and a list with the TTL, encoding and value of each key. A string without expiry has
 -- only its value. The list is flat, because the server converts nested tables slowly. It ends early at MAX_REPLY_BYTES,
--- but has at least one key.
-local function take(hintCount, firstKeyIndex, asElements)
+-- but has at least one key. In the resync of an LFU cache, each encoding ends with ' freq COUNTER'.
+local function take(hintCount, firstKeyIndex, asElements, isResync)
   local MAX_HINTS, MAX_REPLY_BYTES, MGET_KEYS, MAX_PTTL_KEYS, BACKUP_INTERVAL = 1000000, 1048576, 16, 32, 1024
   local NO_EXPIRY, MISSING = -1, -2
   if hintCount > 0 then
@@ -24,6 +24,7 @@ local function take(hintCount, firstKeyIndex, asElements)
   -- For a large batch, one INFO is cheaper than a PTTL for each key.
   local keyCount = #ARGV - firstKeyIndex + 1
   local noKeyExpires = keyCount > MAX_PTTL_KEYS and info('keyspace'):find('db0:keys=%d+,expires=0,')
+  local hasCounters = isResync and info('memory'):find('\nmaxmemory_policy:%a+%-lfu')
   local reply, length, bytes, strings = {}, 0, 0, nil
   for i = firstKeyIndex, #ARGV do
     -- Strings are read in small groups, so that few reads are wasted if the reply ends early.
@@ -35,9 +36,11 @@ local function take(hintCount, firstKeyIndex, asElements)
     local value = text or elements or ttl ~= MISSING and call('DUMP', key) or ''
     bytes = bytes + #value
     if bytes > MAX_REPLY_BYTES and i > firstKeyIndex then break end
-    if not text or ttl ~= NO_EXPIRY then
+    local counter = hasCounters and tonumber(redis.pcall('OBJECT', 'FREQ', key))
+    if not text or ttl ~= NO_EXPIRY or counter then
       reply[length + 1] = not text and value == '' and MISSING or ttl
       reply[length + 2] = text and 'string' or elements and 'elements' or dumpEncoding(value)
+      if counter then reply[length + 2] = reply[length + 2] .. ' freq ' .. counter end
       length = length + 2
     end
     length = length + 1

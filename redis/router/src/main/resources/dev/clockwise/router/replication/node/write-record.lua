@@ -35,10 +35,17 @@ local function correctFieldExpiry(key, primaryMillis)
   end
 end
 
+-- Sets a written key's LFU counter, which only RESTORE can do. The server reads its own dump, whatever the encoding was.
+local function setCounter(key, ttl, counter)
+  local dump = call('DUMP', key)
+  if dump then call('RESTORE', key, ttl == '-1' and '0' or ttl, dump, 'REPLACE', 'FREQ', counter) end
+end
+
 -- Returns an error reply, if any. After FORMAT, the router repeats the take as take-elements.
 local function writeRecord(key, encoding, ttl, value)
   local EXPIRED, NO_EXPIRY, MISSING = '0', '-1', '-2'
   if ttl == EXPIRED or ttl == MISSING then call('UNLINK', key)
+  elseif encoding == 'string' and ttl == NO_EXPIRY then call('SET', key, value)
   elseif encoding == 'string' then call('SET', key, value, 'PX', ttl)
   elseif encoding == 'elements' then return writeElements(key, ttl, value)
   else
