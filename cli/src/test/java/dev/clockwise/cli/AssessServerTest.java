@@ -96,13 +96,17 @@ class AssessServerTest {
         String move = growth(server);
         ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), "");
         assertThat(router.openClient().call("SET a v")).startsWith("+OK");
-        // On a full server, a new router would confirm its mark with EVAL.
+        // On a full server, a new router would store its mark, its period and each new record with EVAL.
+        Waits.until(() -> server.call("HKEYS clockwise:rehearsal").contains("period"));
         Waits.until(() -> server.call("HVALS clockwise:replication").contains("confirmed"));
         server.call("CONFIG SET maxmemory 1");
         assertThat(during(router.port(), "GET a;MGET a b", () -> CommandRun.expecting(1, move))
                         .text())
                 .contains("was only partly sampled")
                 .doesNotContain("(traffic)");
+        router.openClient().call("RENAME a a2");
+        router.openClient().call("RENAME a2 a");
+        Waits.until(() -> server.call("HKEYS clockwise:rehearsal").contains("rename"));
         assertThat(during(router.port(), "RENAME a b;RENAME b a", () -> CommandRun.expecting(1, move))
                         .text())
                 .containsPattern("risk \\(traffic\\).* ran RENAME while MONITOR was not running");

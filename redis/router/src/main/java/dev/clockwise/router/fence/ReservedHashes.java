@@ -19,15 +19,19 @@ public final class ReservedHashes {
 
     /** Sets fields. Only a full server gets a script, because a preflight looks for scripts in the server's statistics. */
     public static CompletableFuture<Value> set(NodeClient client, String key, Map<String, String> fields) {
-        List<String> pairs = pairsOf(fields);
-        return client.send(RespConversions.command("HSET", key, pairs)).thenCompose(reply -> {
+        return trySet(client, key, fields).thenCompose(reply -> {
             if (isOutOfMemory(reply)) {
-                return client.execute(setWhenFullCommand(key, pairs));
+                return client.execute(setWhenFullCommand(key, pairsOf(fields)));
             }
             return reply instanceof Value.Error error
                     ? CompletableFuture.failedFuture(client.toException("HSET", error.text()))
                     : CompletableFuture.completedFuture(reply);
         });
+    }
+
+    /** Sets fields unless the server is full. A rejection is returned as an error reply. */
+    public static CompletableFuture<Value> trySet(NodeClient client, String key, Map<String, String> fields) {
+        return client.send(RespConversions.command("HSET", key, pairsOf(fields)));
     }
 
     /** Replaces all fields atomically. */

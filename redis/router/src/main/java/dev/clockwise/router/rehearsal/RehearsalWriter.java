@@ -151,15 +151,22 @@ public final class RehearsalWriter implements AutoCloseable {
                 .toList();
         boolean onlyCountsChange =
                 storedFields.keySet().containsAll(changed.keySet()) && !changed.containsKey(RehearsalFormat.PERIOD);
-        CompletableFuture<?> written = changed.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : ReservedHashes.set(client, ReservedKeys.REHEARSAL, changed).whenComplete((reply, failure) -> {
-                    if (failure != null && !onlyCountsChange) {
-                        // Without its period, the hash does not look complete.
-                        CompletableFuture<?> unused =
-                                client.execute("HDEL", ReservedKeys.REHEARSAL, RehearsalFormat.PERIOD);
-                    }
-                });
+        CompletableFuture<?> written;
+        if (changed.isEmpty()) {
+            written = CompletableFuture.completedFuture(null);
+        } else if (onlyCountsChange) {
+            // On a full server, a script for each new count would look like client traffic to a preflight.
+            written = ReservedHashes.trySet(client, ReservedKeys.REHEARSAL, changed);
+        } else {
+            written = ReservedHashes.set(client, ReservedKeys.REHEARSAL, changed)
+                    .whenComplete((reply, failure) -> {
+                        if (failure != null) {
+                            // Without its period, the hash does not look complete.
+                            CompletableFuture<?> unused =
+                                    client.execute("HDEL", ReservedKeys.REHEARSAL, RehearsalFormat.PERIOD);
+                        }
+                    });
+        }
         return obsolete.isEmpty()
                 ? written
                 : written.thenCompose(unused -> client.execute("HDEL", ReservedKeys.REHEARSAL, obsolete));
