@@ -165,6 +165,26 @@ class MonitorLoadTest {
     }
 
     @Test
+    void assessFailsIfACombiningCommandRanInAGap() throws Exception {
+        RedisServer server = fleet.startServer();
+        TestClient client = fleet.add(server.connect());
+        for (int i = 0; i < 9; i++) {
+            set(client, "page:" + i);
+        }
+        CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(
+                () -> CommandRun.of("assess", "--seconds", "2", address(server.port())),
+                task -> new Thread(task).start());
+        for (int i = 0; !run.isDone(); i++) {
+            set(client, "page:" + i % 9);
+            client.call("SUNION x y");
+            Thread.sleep(10);
+        }
+
+        assertThat(run.join().text()).contains("shard: independent keys", "SUNION ran in the gaps of the sample");
+        assertThat(run.join().code()).isOne();
+    }
+
+    @Test
     @EnabledOnOs(OS.LINUX)
     void ctrlZIsIgnoredOnlyDuringTheSample() throws Exception {
         RedisServer server = fleet.startServer();

@@ -31,8 +31,9 @@ final class AssessNotes {
                             + ", but the sample missed them. They can combine keys: rehearse until they have run through the router.");
         }
         if (!traffic.commandsInGaps().isEmpty()) {
-            warnings.add("No prefix is known to be safe, because " + Formatting.list(traffic.commandsInGaps(), 5)
-                    + " ran in the gaps of the sample, on unknown keys: rehearse before you add nodes.");
+            warnings.add(
+                    Formatting.list(traffic.commandsInGaps(), 5)
+                            + " ran in the gaps of the sample, on unknown keys, so sharding is not known to be safe: rehearse first.");
         }
         report.rejectedChoices().forEach(row -> warnings.add(describeRejection(row)));
         return warnings;
