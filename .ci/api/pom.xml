@@ -64,9 +64,27 @@
           <!-- Without this, the plugin looks for a jar of this project. -->
           <dependencies/>
           <parameter>
-            <!-- The deliberate breaks since the baseline. Each has an upgrade step in CHANGELOG.md. -->
             <excludes>
+              <!-- The deliberate breaks since the baseline. Each has an upgrade step in CHANGELOG.md. -->
               <exclude>dev.clockwise.Movement#movedArcs()</exclude>
+
+              <!-- Nested types that the manual does not show. The plugin includes them with their outer type. -->
+              <exclude>dev.clockwise.Balance$NodeShare</exclude>
+              <exclude>dev.clockwise.dialect.Dialect$Attribute</exclude>
+              <exclude>dev.clockwise.dialect.Dialect$Parameter</exclude>
+              <exclude>dev.clockwise.dialect.Dialect$Proof</exclude>
+              <exclude>dev.clockwise.dialect.Dialect$Values</exclude>
+              <exclude>dev.clockwise.dialect.Dialects$Refused</exclude>
+              <exclude>dev.clockwise.difference.Difference$FirstPosition</exclude>
+              <exclude>dev.clockwise.router.fleet.ReadPolicy$From</exclude>
+              <exclude>dev.clockwise.router.fleet.ReplicationOptions$Acknowledge</exclude>
+              <exclude>dev.clockwise.router.fleet.ReplicationOptions$LostKeys</exclude>
+              <exclude>dev.clockwise.router.fleet.ReplicationOptions$Reads</exclude>
+              <exclude>dev.clockwise.router.fleet.ReplicationOptions$StaleReads</exclude>
+              <exclude>dev.clockwise.router.health.Health$Unsharded</exclude>
+              <exclude>dev.clockwise.topology.StoreSource$Builder</exclude>
+              <exclude>dev.clockwise.topology.TopologySource$Listener</exclude>
+              <exclude>dev.clockwise.topology.document.Revision$State</exclude>
             </excludes>
             <!-- What the baseline's manual shows, and the types in those signatures. Only the listed members are compared. -->
             <includes>
