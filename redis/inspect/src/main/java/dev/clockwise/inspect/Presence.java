@@ -116,10 +116,12 @@ public record Presence(
     public static List<Presence> parseAll(List<ClientEntry> clients) {
         List<Presence> records = new ArrayList<>();
         Map<String, Long> versionsWithoutRecord = new LinkedHashMap<>();
-        // The two connections are renamed separately, so a digest counts only if its short hash is the record's.
+        // The two connections are renamed separately, so a digest counts only for its version and short hash.
         Map<List<String>, String> digests = new HashMap<>();
         for (RouterDetails details : RouterDetails.parseAll(clients)) {
-            digests.put(List.of(details.router(), shortHashOf(details.addressDigest())), details.addressDigest());
+            digests.put(
+                    List.of(details.router(), Long.toString(details.version()), shortHashOf(details.addressDigest())),
+                    details.addressDigest());
         }
         for (ClientEntry client : clients) {
             ClientName clientName = client.name();
@@ -133,7 +135,7 @@ public record Presence(
                         name.group(2),
                         Long.parseUnsignedLong(name.group(3)),
                         Long.parseLong(name.group(4)),
-                        digests.getOrDefault(List.of(name.group(1), name.group(5)), name.group(5)),
+                        digests.getOrDefault(List.of(name.group(1), name.group(3), name.group(5)), name.group(5)),
                         name.group(6) == null ? null : name.group(6).equals("writes"),
                         name.group(7) != null));
             } else if (!clientName.isMover()) {

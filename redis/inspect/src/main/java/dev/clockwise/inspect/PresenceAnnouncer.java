@@ -163,7 +163,7 @@ public final class PresenceAnnouncer implements AutoCloseable {
                 .collect(Collectors.toSet());
         String layout = Presence.layoutOf(router.document().topology());
         String addresses = Presence.digestAddresses(topology);
-        String details = details(addresses).toClientName();
+        String details = details(served.version(), addresses).toClientName();
         CompletableFuture<?> unused = setNames(detailAnnouncements, activeNodes, node -> details);
         return setNames(
                 announcements,
@@ -179,11 +179,12 @@ public final class PresenceAnnouncer implements AutoCloseable {
                         .toClientName());
     }
 
-    private RouterDetails details(String addressDigest) {
+    private RouterDetails details(long version, String addressDigest) {
         Revision document = router.document();
         boolean isCluster = ClusterReference.isCluster(document.topology());
         return new RouterDetails(
                 router.name(),
+                version,
                 addressDigest,
                 !isCluster && !router.reroutes() && document.replication().isEmpty(),
                 router.crossSlotCommands(),

@@ -22,8 +22,8 @@ class RouterDetailsTest {
     void detailsAreReadFromTheirName() {
         for (RouterDetails details : List.of(
                 details(DIGEST),
-                new RouterDetails(ROUTER, DIGEST, true, List.of(), false, 255),
-                new RouterDetails(ROUTER, DIGEST, true, List.of("exec", "json.mget"), true, 3))) {
+                new RouterDetails(ROUTER, 1, DIGEST, true, List.of(), false, 255),
+                new RouterDetails(ROUTER, 1, DIGEST, true, List.of("exec", "json.mget"), true, 3))) {
             assertThat(RouterDetails.parse(details.toClientName())).contains(details);
         }
     }
@@ -52,9 +52,12 @@ class RouterDetailsTest {
 
     @Test
     void routerWithoutCurrentDetailsIsComparedByItsShortHash() {
+        RouterDetails earlier = new RouterDetails(ROUTER, 0, SIMILAR, false, List.of(), false, 0);
         Presence withDetails = parse(presenceName(), details(DIGEST).toClientName());
         for (Presence router : List.of(
-                parse(presenceName()), parse(presenceName(), details(DIFFERENT).toClientName()))) {
+                parse(presenceName()),
+                parse(presenceName(), earlier.toClientName()),
+                parse(presenceName(), details(DIFFERENT).toClientName()))) {
             assertThat(router.hasAddresses(DIGEST)).isTrue();
             assertThat(router.hasAddresses(DIFFERENT)).isFalse();
             assertThat(withDetails.hasAddresses(router.addressDigest())).isTrue();
@@ -67,7 +70,7 @@ class RouterDetailsTest {
     }
 
     private static RouterDetails details(String digest) {
-        return new RouterDetails(ROUTER, digest, false, List.of(), false, 0);
+        return new RouterDetails(ROUTER, 1, digest, false, List.of(), false, 0);
     }
 
     private static String presenceName() {
