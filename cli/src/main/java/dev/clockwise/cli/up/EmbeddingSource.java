@@ -7,7 +7,10 @@ import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.identity.OwnerCheck;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RouterSources;
+import dev.clockwise.topology.EditCheck;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.NoActiveNode;
 import dev.clockwise.topology.StoreSource;
@@ -56,6 +59,7 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     private final TopologyFeed feed;
     private final EmbeddedServers servers = new EmbeddedServers(this::restartLater);
     private @Nullable ProvisioningSocket provisioningSocket;
+    private @Nullable Subscription editCheck;
     private boolean closed;
 
     private EmbeddingSource(Path path) {
@@ -67,16 +71,14 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     /**
      * Reads the file, starts its embedded servers, and watches it for changes.
      *
+     * @param replicas enables replication, unless it is null
+     * @param nodes the credentials of the nodes that are not embedded
      * @throws DocumentException if this fails, in which case no servers are left running
      */
-    static EmbeddingSource open(Path path) {
-        return open(path, null);
-    }
-
-    /** Like {@link #open(Path)}, but also enables replication if {@code replicas} is not null. */
-    static EmbeddingSource open(Path path, @Nullable ReplicasOption replicas) {
+    static EmbeddingSource open(Path path, @Nullable ReplicasOption replicas, NodeOptions nodes) {
         EmbeddingSource source = new EmbeddingSource(path);
         try {
+            source.checkBeforeRepublishing(new OwnerCheck(source.name(), nodes));
             source.feed.adopt(source.startServers(true, replicas));
             var unused = source.fileSource.watch(source::onFileChanged);
             return source;
@@ -90,15 +92,24 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
      * Opens a file, store or Redis Cluster. Only files support embedded nodes, because stores are shared with other
      * machines.
      */
-    static TopologySource openByName(String name) {
+    static TopologySource openByName(String name, NodeOptions nodes) {
         if (ClusterAddress.isClusterUri(name)) {
             return ClusterSource.open(name);
         }
         return Stores.isFile(name)
-                ? open(Path.of(name))
-                : RouterSources.builder(name)
+                ? open(Path.of(name), null, nodes)
+                : RouterSources.builder(name, nodes)
                         .check(EmbeddingSource::requireValidForSharedStore)
                         .open();
+    }
+
+    /** Routers adopt whatever this source publishes, so it must not publish an edit that they would refuse. */
+    private void checkBeforeRepublishing(EditCheck check) {
+        editCheck = fileSource.checkEdits(check).orElseThrow();
+        Revision first = fileSource.current();
+        if (EmbeddedServers.hasPlaceholders(first.topology())) {
+            check.check(null, first, version -> fileSource.history(version, first.version()));
+        }
     }
 
     private static void requireValidForSharedStore(Revision revision) {
@@ -302,6 +313,11 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     }
 
     @Override
+    public Optional<Subscription> checkEdits(EditCheck check) {
+        return fileSource.checkEdits(check);
+    }
+
+    @Override
     public boolean isRemote() {
         return fileSource.isRemote();
     }
@@ -367,6 +383,9 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     public synchronized void close() {
         closed = true;
         feed.close();
+        if (editCheck != null && feed.current().topology().nodes().stream().allMatch(servers::manages)) {
+            editCheck.close(); // all keys are about to be lost, so a refused edit can no longer hide any
+        }
         try (servers;
                 fileSource;
                 ProvisioningSocket unused = provisioningSocket) {

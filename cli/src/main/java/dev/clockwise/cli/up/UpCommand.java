@@ -400,18 +400,19 @@ public final class UpCommand implements Callable<Integer> {
         TopologyLocation location = demoTopology == null
                 ? topology.location()
                 : new TopologyLocation(demoTopology.file().toString());
+        NodeOptions nodes = credentials.applyTo(NodeOptions.of("clockwise-up"));
         if (replication != null) {
             if (location == null || !Stores.isFile(location.withSecrets())) {
                 throw replication.notEmbeddedError("only a topology file or the demo can have embedded nodes");
             }
-            return EmbeddingSource.open(Path.of(location.withSecrets()), replication);
+            return EmbeddingSource.open(Path.of(location.withSecrets()), replication, nodes);
         }
         if (location == null) {
             return new FixedTopologySource(topology.readInlineWithHashTags(terminal));
         }
         return location.isCluster()
                 ? ClusterSource.open(location.withSecrets(), credentials::applyTo)
-                : EmbeddingSource.openByName(location.withSecrets());
+                : EmbeddingSource.openByName(location.withSecrets(), nodes);
     }
 
     private void printStartupSummary(

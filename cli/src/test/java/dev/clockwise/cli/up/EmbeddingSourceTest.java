@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.TopologyLocation;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.topology.RefusedEditException;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class EmbeddingSourceTest implements TopologySource.Listener {
+    private static final NodeOptions NODE_OPTIONS = NodeOptions.of("test");
 
     @TempDir
     private Path folder = Path.of("");
@@ -45,11 +49,15 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
     /** Writes a topology with the embedded nodes n1, n2 and so on. */
     private Path writeTopology(int epoch, int nodes) throws IOException {
+        return writeTopology(epoch, nodes, "");
+    }
+
+    private Path writeTopology(int epoch, int nodes, String fields) throws IOException {
         return Files.writeString(
                 folder.resolve("t.yaml"),
                 IntStream.rangeClosed(1, nodes)
                         .mapToObj(i -> "  - { id: n" + i + ", address: embedded }\n")
-                        .collect(Collectors.joining("", "# mine\nclockwise: 1\nepoch: " + epoch + "\nnodes:\n", "")));
+                        .collect(Collectors.joining("", "# mine\nclockwise: 1\nepoch: " + epoch + "\nnodes:\n", fields)));
     }
 
     private static String ask(Topology topology, String id, String command) throws IOException {
@@ -63,7 +71,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     /** A router that treated its file as a remote store would lower a fence that a mover has set. */
     @Test
     void sourceIsNotRemote() throws Exception {
-        try (EmbeddingSource source = EmbeddingSource.open(writeTopology(1, 1))) {
+        try (EmbeddingSource source = open(writeTopology(1, 1))) {
             assertThat(source.isRemote()).isFalse();
         }
     }
@@ -75,7 +83,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         // Each run writes two versions: one with the addresses when it opens, and one without when it closes.
         for (int version : new int[] {3, 5}) {
             Topology servedTopology;
-            try (EmbeddingSource source = EmbeddingSource.open(file)) {
+            try (EmbeddingSource source = open(file)) {
                 servedTopology = source.current().topology();
                 assertThat(TopologyDocument.read(file)).isEqualTo(servedTopology);
                 assertThat(ask(servedTopology, "n1", "INCR k")).isEqualTo(":1");
@@ -92,7 +100,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
         Path file = writeTopology(1, 1);
         Topology originalTopology = TopologyDocument.read(file);
         TopologyLocation location = new TopologyLocation(file.toString());
-        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+        try (EmbeddingSource source = open(file)) {
             Revision before = source.current();
             Topology targetTopology = before.topology().plus(Node.of("new").withAddress("embedded"));
             ProcessHandle unusedServer;
@@ -120,11 +128,11 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     @Test
     void replicationIsResetAtEachStartEvenAfterAnEdit() throws Exception {
         Path file = writeTopology(1, 2);
-        EmbeddingSource.open(file, new ReplicasOption(2)).close();
+        EmbeddingSource.open(file, new ReplicasOption(2), NODE_OPTIONS).close();
         assertThat(file).content().contains("replication:", "embedded").doesNotContain("127.0.0.1");
         Files.writeString(file, "  - { id: n3, address: embedded }\n", StandardOpenOption.APPEND);
 
-        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+        try (EmbeddingSource source = open(file)) {
             Revision servedRevision = source.current();
             assertThat(servedRevision.storedReplicas()).isEqualTo(2);
             assertThat(servedRevision.replication().orElseThrow().members())
@@ -144,14 +152,14 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     @Test
     void externalNodePreventsReplicationReset() throws Exception {
         Path file = writeTopology(1, 2);
-        EmbeddingSource.open(file, new ReplicasOption(2)).close();
+        EmbeddingSource.open(file, new ReplicasOption(2), NODE_OPTIONS).close();
         Files.writeString(file, Files.readString(file).replaceFirst("embedded", "127.0.0.1:1"));
         Revision before = TopologyDocument.readRevision(file);
 
-        assertThatThrownBy(() -> EmbeddingSource.open(file, new ReplicasOption(2)))
+        assertThatThrownBy(() -> EmbeddingSource.open(file, new ReplicasOption(2), NODE_OPTIONS))
                 .hasMessageContainingAll("node \"n1\" is not", "clockwise move --replicas 2");
         assertThat(TopologyDocument.readRevision(file)).isEqualTo(before);
-        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+        try (EmbeddingSource source = open(file)) {
             assertThat(source.current().replication()).isPresent().isEqualTo(before.replication());
         }
     }
@@ -159,7 +167,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     @Test
     void changeJustBeforeCloseIsKept() throws Exception {
         Path file = writeTopology(1, 1);
-        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+        try (EmbeddingSource source = open(file)) {
             Files.writeString(
                     file,
                     "clockwise: 1\nepoch: 9\nnodes: [{ id: n1, address: '"
@@ -173,7 +181,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
 
     @Test
     void aNodeKeepsItsServerUntilItLeavesOrTheServerDies() throws Exception {
-        try (EmbeddingSource source = EmbeddingSource.open(writeTopology(1, 3))) {
+        try (EmbeddingSource source = open(writeTopology(1, 3))) {
             var unused = source.watch(this);
             Topology initialTopology = receivedTopologies.take();
             assertThat(ask(initialTopology, "n1", "INCR k")).isEqualTo(":1");
@@ -187,7 +195,7 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             serverOfN3.destroyForcibly();
             serverOfN3.onExit().get();
 
-            writeTopology(10, 3);
+            writeTopology(10, 3, "cache: true\n");
             Topology nextTopology = receivedTopologies.take();
             assertThat(nextTopology.epoch()).isEqualTo(10);
             assertThat(source.current().version()).isEqualTo(11);
@@ -201,9 +209,30 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     }
 
     @Test
+    void refusedEditIsNotRepublishedAndStopsNoServer() throws Exception {
+        Path file = writeTopology(1, 2);
+        try (EmbeddingSource source = open(file)) {
+            var unused = source.watch(this);
+            Topology served = source.current().topology();
+            assertThat(ask(served, "n2", "INCR k")).isEqualTo(":1");
+            Revision edit = source.current()
+                    .then(served.minus("n2").plus(Node.of("n3").withAddress("embedded")));
+            Files.writeString(file, TopologyDocument.write(edit, DocumentFormat.YAML));
+
+            assertThat(problems.take()).isInstanceOf(RefusedEditException.class);
+            assertThat(TopologyDocument.readRevision(file)).isEqualTo(edit);
+            assertThat(source.current().topology()).isEqualTo(served);
+            assertThat(ask(served, "n2", "INCR k")).isEqualTo(":2");
+        }
+        assertThat(TopologyDocument.read(file).nodes())
+                .extracting(Node::address)
+                .containsExactly("embedded", "embedded");
+    }
+
+    @Test
     void errorsAreReportedAndTopologyIsKept() throws Exception {
-        assertThatThrownBy(() -> EmbeddingSource.open(writeTopology(1, 65))).hasMessageContaining("at most 64");
-        try (EmbeddingSource source = EmbeddingSource.open(writeTopology(1, 1))) {
+        assertThatThrownBy(() -> open(writeTopology(1, 65))).hasMessageContaining("at most 64");
+        try (EmbeddingSource source = open(writeTopology(1, 1))) {
             var unused = source.watch(this);
             writeTopology(5, 65);
             assertThat(problems.take())
@@ -237,13 +266,17 @@ class EmbeddingSourceTest implements TopologySource.Listener {
     void serversGetAllDatabasesUnlessReplicationStarts() throws Exception {
         Path file = writeTopology(1, 2);
         Files.writeString(file, Files.readString(file) + "databases: 32\n");
-        try (EmbeddingSource source = EmbeddingSource.open(file)) {
+        try (EmbeddingSource source = open(file)) {
             assertThat(ask(source.current().topology(), "n1", "SELECT 31")).isEqualTo("+OK");
         }
         assertThat(TopologyDocument.read(file).databases()).isEqualTo(32);
-        try (EmbeddingSource source = EmbeddingSource.open(file, new ReplicasOption(2))) {
+        try (EmbeddingSource source = EmbeddingSource.open(file, new ReplicasOption(2), NODE_OPTIONS)) {
             assertThat(source.current().storedReplicas()).isEqualTo(2);
             assertThat(source.current().topology().databases()).isOne();
         }
+    }
+
+    private static EmbeddingSource open(Path file) {
+        return EmbeddingSource.open(file, null, NODE_OPTIONS);
     }
 }

@@ -1,9 +1,11 @@
 package dev.clockwise.topology;
 
 import dev.clockwise.topology.document.DocumentException;
+import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.store.Store;
+import dev.clockwise.topology.store.StoreException;
 import dev.clockwise.topology.text.Formatting;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -84,6 +86,29 @@ final class History {
             entries.add(readMatchingEntry(current).orElseGet(() -> manualEditEntry(current)));
         }
         return List.copyOf(entries);
+    }
+
+    /** Returns the history as an {@link EditCheck} of the stored revision sees it. */
+    EditCheck.Versions upTo(Revision stored) {
+        return new EditCheck.Versions() {
+            @Override
+            public List<HistoryEntry> since(long version) {
+                return readRange(version, stored.version(), stored);
+            }
+
+            @Override
+            public void keep(Revision revision) {
+                try {
+                    if (readMatchingEntry(revision).isEmpty()) {
+                        byte[] document = TopologyDocument.write(revision, DocumentFormat.YAML)
+                                .getBytes(StandardCharsets.UTF_8);
+                        store.addEntry(revision.version(), pack(manualEditEntry(revision), document));
+                    }
+                } catch (StoreException e) {
+                    LOG.debug("version {} was not added to the history: {}", revision.version(), e.getMessage());
+                }
+            }
+        };
     }
 
     /**

@@ -8,7 +8,9 @@ import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.store.StoreException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -20,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreFollower implements Store.Watcher {
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(2);
 
     /** A valid document read from the store, in raw and parsed form. */
     record Snapshot(Store.Content content, Revision revision) {}
+
+    private record Refusal(Revision revision, RefusedEditException cause) {}
 
     /**
      * Held from the start of a read until its result has been passed to the feed. Otherwise a slow read could make the
@@ -39,12 +44,18 @@ final class StoreFollower implements Store.Watcher {
     private final Consumer<Revision> validator;
     private final AtomicBoolean readScheduled = new AtomicBoolean();
     private final AtomicBoolean retryScheduled = new AtomicBoolean();
+    private final AtomicBoolean recheckScheduled = new AtomicBoolean();
     private final AtomicReference<Store.@Nullable Content> pendingContent = new AtomicReference<>();
     private volatile boolean closed;
     /** The reason the store's watch is down, or null while it is working. */
     private volatile @Nullable StoreException watchFailure;
     /** The last valid document read, cached so that it is parsed only once. */
     private @Nullable Snapshot lastSnapshot;
+
+    /** The first check is in effect. */
+    private final Deque<EditCheck> editChecks = new ConcurrentLinkedDeque<>();
+    /** Answers the reads of a refused document until it is due to be checked again. */
+    private volatile @Nullable Refusal lastRefusal;
 
     StoreFollower(
             Store store,
@@ -175,10 +186,44 @@ final class StoreFollower implements Store.Watcher {
                 ? store.parse(content, feed.current().topology().nodes().size())
                 : revision;
         validate(store, revision, validator);
+        checkEdit(revision);
         if (revision.state() == Revision.State.COPYING) {
             documentCache.precomputeCutover(revision, content);
         }
         return revision;
+    }
+
+    /** See {@link TopologySource#checkEdits}. */
+    Subscription checkEdits(EditCheck check) {
+        editChecks.addFirst(check);
+        return () -> {
+            editChecks.remove(check);
+            lastRefusal = null;
+        };
+    }
+
+    private void checkEdit(Revision candidate) {
+        EditCheck check = editChecks.peekFirst();
+        if (check == null || candidate.version() <= feed.current().version()) {
+            return;
+        }
+        Refusal last = lastRefusal;
+        if (last != null && last.revision().equals(candidate)) {
+            throw last.cause();
+        }
+        try {
+            check.check(feed.current(), candidate, new History(store).upTo(candidate));
+        } catch (RefusedEditException e) {
+            lastRefusal = new Refusal(candidate, e);
+            if (!closed && recheckScheduled.compareAndSet(false, true)) {
+                scheduler.after(RECHECK_DELAY, () -> {
+                    lastRefusal = null;
+                    recheckScheduled.set(false);
+                    refresh();
+                });
+            }
+            throw e;
+        }
     }
 
     /**

@@ -54,6 +54,7 @@ public final class StoreSource implements TopologySource {
         this.writeCheckScheduler = builder.scheduler == null ? writeCheckThread : builder.scheduler;
         this.feed = new TopologyFeed(store.name(), initial);
         this.follower = new StoreFollower(store, feed, scheduler, copy, builder.validator, snapshot);
+        var unused = follower.checkEdits(builder.editCheck);
         this.publisher = new RevisionPublisher(store.name(), history, follower, builder.validator);
     }
 
@@ -71,6 +72,7 @@ public final class StoreSource implements TopologySource {
         private @Nullable Scheduler scheduler;
         private @Nullable Path localCopyDirectory;
         private Consumer<Revision> validator = revision -> {};
+        private EditCheck editCheck = (current, candidate, history) -> {};
 
         private Builder(Store store) {
             this.store = store;
@@ -101,6 +103,17 @@ public final class StoreSource implements TopologySource {
         }
 
         /**
+         * Like {@link TopologySource#checkEdits}, but also checks the first document, before it becomes the local copy.
+         *
+         * @hidden internal
+         */
+        @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+        public Builder checkEdits(EditCheck check) {
+            this.editCheck = check;
+            return this;
+        }
+
+        /**
          * Reads the store and starts watching it.
          *
          * @throws DocumentException if neither the store nor the local copy provides a topology
@@ -123,6 +136,7 @@ public final class StoreSource implements TopologySource {
                     .orElseThrow(() -> store.missing(
                             "publish one with clockwise topology apply; if it was lost, see " + Runbook.RESTORE_STORE));
             Revision initial = StoreFollower.validate(store, store.parse(content, 0), validator);
+            editCheck.check(null, initial, new History(store).upTo(initial));
             if (copy != null) {
                 copy.save(initial.version(), content.bytes());
             }
@@ -174,6 +188,11 @@ public final class StoreSource implements TopologySource {
     @Override
     public List<Reloadable<?>> secretFiles() {
         return store.secretFiles();
+    }
+
+    @Override
+    public Optional<Subscription> checkEdits(EditCheck check) {
+        return Optional.of(follower.checkEdits(check));
     }
 
     @Override

@@ -110,6 +110,17 @@ public interface TopologySource extends AutoCloseable {
     }
 
     /**
+     * Applies a check to each new document in the store until the subscription is closed. It replaces any earlier check
+     * for that time. Returns empty if this source has no document that could be edited.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    default Optional<Subscription> checkEdits(EditCheck check) {
+        return Optional.empty();
+    }
+
+    /**
      * Returns whether other processes may still be able to publish while this process cannot reach the store. False for
      * a file.
      */

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * Runs one {@link RedisListener} for each entry under {@code clusters} in a server document (the router's configuration
@@ -46,14 +46,14 @@ public final class RouterServer implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read or a node has no address
      */
     public static RouterServer start(ServerDocument document) throws IOException {
-        return start(document, name -> RouterSources.builder(name).open());
+        return start(document, (name, nodes) -> RouterSources.builder(name, nodes).open());
     }
 
     /**
      * Like {@link #start(ServerDocument)}, but uses {@code sourceOpener} to open every topology other than a Redis
      * Cluster. The server closes the sources.
      */
-    public static RouterServer start(ServerDocument document, Function<String, TopologySource> sourceOpener)
+    public static RouterServer start(ServerDocument document, BiFunction<String, NodeOptions, TopologySource> sourceOpener)
             throws IOException {
         RouterServer server = new RouterServer(ServerThreads.start(document.threads(), document.spool()));
         try {
@@ -73,9 +73,9 @@ public final class RouterServer implements AutoCloseable {
      * credentials.
      */
     private static TopologySource openSource(
-            ClusterSettings settings, NodeOptions nodes, Function<String, TopologySource> sourceOpener) {
+            ClusterSettings settings, NodeOptions nodes, BiFunction<String, NodeOptions, TopologySource> sourceOpener) {
         if (!ClusterAddress.isClusterUri(settings.topology())) {
-            return sourceOpener.apply(settings.topology());
+            return sourceOpener.apply(settings.topology(), nodes);
         }
         return ClusterSource.open(settings.topology(), defaults -> nodes);
     }

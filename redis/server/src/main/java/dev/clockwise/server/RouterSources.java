@@ -1,9 +1,12 @@
 package dev.clockwise.server;
 
 import dev.clockwise.router.fleet.Fleet;
+import dev.clockwise.router.identity.OwnerCheck;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.document.StateDirectory;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Stores;
+import dev.clockwise.topology.store.Store;
 
 /** Opens topology sources for routers. The topology from a remote store is also cached in a local file. */
 public final class RouterSources {
@@ -11,10 +14,13 @@ public final class RouterSources {
     private RouterSources() {}
 
     /** Returns a builder for the given file or store URL. Only documents that a router can serve are cached. */
-    public static StoreSource.Builder builder(String location) {
-        StoreSource.Builder builder = StoreSource.builder(Stores.open(location));
+    public static StoreSource.Builder builder(String location, NodeOptions nodes) {
+        Store store = Stores.open(location);
+        StoreSource.Builder builder = StoreSource.builder(store);
         return Stores.isFile(location)
                 ? builder
-                : builder.localCopyIn(StateDirectory.path()).check(Fleet::requireServable);
+                : builder.localCopyIn(StateDirectory.path())
+                        .check(Fleet::requireServable)
+                        .checkEdits(new OwnerCheck(store.name(), nodes));
     }
 }

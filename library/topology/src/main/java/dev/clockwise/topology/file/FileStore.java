@@ -276,9 +276,8 @@ public final class FileStore implements Store {
      * ignore.
      */
     private void write(Path target, byte[] document, Map<Long, byte[]> added, Set<Long> dropped) throws IOException {
-        Path directory = historyDirectory(target);
-        if (!added.isEmpty() && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            FilePermissions.copy(target, Files.createDirectory(directory));
+        if (!added.isEmpty()) {
+            createHistoryDirectory(target);
         }
         for (long version : dropped) {
             Files.deleteIfExists(entryFile(target, version));
@@ -293,6 +292,30 @@ public final class FileStore implements Store {
                 Files.deleteIfExists(entryFile(target, version));
             }
             throw e;
+        }
+    }
+
+    private static void createHistoryDirectory(Path target) throws IOException {
+        Path directory = historyDirectory(target);
+        if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+            FilePermissions.copy(target, Files.createDirectory(directory));
+        }
+    }
+
+    @Override
+    public void addEntry(long version, byte[] entry) {
+        refuseConfigMap(file);
+        try {
+            Path target = realPath();
+            try (LockFile lock = LockFile.tryAcquire(target)) {
+                if (lock == null) {
+                    throw new IOException("another process is writing the file");
+                }
+                createHistoryDirectory(target);
+                AtomicFileReplacer.replace(entryFile(target, version), entry, target);
+            }
+        } catch (IOException e) {
+            throw new StoreException(name(), "cannot write the history: " + DocumentFile.reason(e), e);
         }
     }
 

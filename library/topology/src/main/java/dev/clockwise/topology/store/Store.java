@@ -129,6 +129,14 @@ public interface Store extends AutoCloseable {
     /** Returns the history entry for a version, or empty if there is none. */
     Optional<byte[]> entry(long version);
 
+    /**
+     * Adds or replaces one history entry without changing the document. Does nothing by default.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    default void addEntry(long version, byte[] entry) {}
+
     /** Notifies the watcher of changes until this store is closed. Called at most once. Does not block or throw. */
     void watch(Watcher watcher);
 

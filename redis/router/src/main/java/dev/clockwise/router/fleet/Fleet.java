@@ -6,6 +6,7 @@ import dev.clockwise.router.connection.InDoubtConnections;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.Fencing;
 import dev.clockwise.router.fence.ObservedFences;
+import dev.clockwise.router.identity.OwnerGuard;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.node.DisconnectReason;
@@ -14,6 +15,7 @@ import dev.clockwise.router.node.Handshake;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.sentinel.Sentinels;
+import dev.clockwise.topology.RefusedEditException;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -60,6 +62,7 @@ public final class Fleet implements AutoCloseable {
 
     private final ObservedFences fences;
     private final IdentityGuard identities;
+    private final OwnerGuard owners;
     private final MoveWaits waits = new MoveWaits();
 
     /** The table of the highest version that was accepted. It may not be published yet. */
@@ -84,12 +87,19 @@ public final class Fleet implements AutoCloseable {
         this.cluster = source instanceof ClusterFeed feed ? feed : null;
         this.options = cluster == null ? baseOptions : baseOptions.withNodes(cluster.secured(baseOptions.nodes()));
         this.source = source;
+        // Guard the source first, so that it cannot adopt an edit after its current document has been checked.
+        owners = new OwnerGuard(source, options.nodes(), this::disconnectOutdatedRouter);
         Revision initial = source.current();
-        requireServable(initial);
-        requireCompatiblePolicy(initial);
-        DatabaseCount.requireSupported(initial, options.policy(), source.name());
-
-        resolver = new ClusterResolver(initial, clusterOpener);
+        try {
+            requireServable(initial);
+            requireCompatiblePolicy(initial);
+            DatabaseCount.requireSupported(initial, options.policy(), source.name());
+            owners.checkAtStart(initial);
+            resolver = new ClusterResolver(initial, clusterOpener);
+        } catch (RuntimeException e) {
+            owners.close();
+            throw e;
+        }
         state = new FleetState(
                 RoutingTable.of(withSourceCluster(resolver.current())),
                 options,
@@ -99,7 +109,7 @@ public final class Fleet implements AutoCloseable {
         List<Node> nodesToCheck = source.isRemote() ? List.of() : table().activeOrJoining();
         fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
         identities = new IdentityGuard(
-                environment, initial.topology(), options.checks().period() != null, readmission::needsFlush);
+                environment, initial.topology(), options.checks().period() != null, readmission::needsFlush, owners);
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
         ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());
@@ -132,7 +142,7 @@ public final class Fleet implements AutoCloseable {
      * @param handshakeHook runs in each handshake before the server's minimum topology version is checked, and may
      *     reject the connection
      * @param clusterOpener connects to the Redis Cluster that a topology document refers to; may block
-     * @throws IllegalArgumentException if a node of the topology has no address
+     * @throws IllegalArgumentException if a node of the topology has no address, or a manual edit has changed owners
      */
     public static Fleet start(
             TopologySource source,
@@ -315,12 +325,18 @@ public final class Fleet implements AutoCloseable {
     }
 
     private void publish(RoutingTable next) {
+        RoutingTable previous = state.table();
         // 3. Publish the table for new commands, unless a newer one was published first.
         state.publish(next, () -> {
             // 4. Each loop disconnects from removed nodes and notifies its watchers, which move blocked clients and
             // subscriptions.
             wakeLoops();
             waits.onTableChanged(next, controlLoop());
+            if (!previous.isMoving() && !next.isMoving() && !next.isCluster() && options.checks().period() != null) {
+                // Other routers need the record of the new owners, so do not wait for the next health check.
+                controlLoop().eventLoop().execute(() -> next.active()
+                        .forEach(node -> identities.onHealthCheck(controlLoop(), node)));
+            }
         });
     }
 
@@ -351,8 +367,21 @@ public final class Fleet implements AutoCloseable {
      * accepted.
      */
     public @Nullable String refusal() {
-        RuntimeException error = sourceError;
+        RefusedEditException edit = refusedEdit();
+        RuntimeException error = edit == null ? sourceError : edit;
         return error == null || error instanceof StoreException ? rejectionReason : error.getMessage();
+    }
+
+    /**
+     * Returns the {@link #refusal} if it concerns a manual edit that changes owners; otherwise null.
+     *
+     * @hidden internal
+     */
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
+    public @Nullable RefusedEditException refusedEdit() {
+        return sourceError instanceof RefusedEditException edit
+                ? edit
+                : owners.refusalOf(table().revision());
     }
 
     /** Returns whether this router or one of its servers has seen a newer topology than the store has. */
@@ -471,6 +500,7 @@ public final class Fleet implements AutoCloseable {
             return;
         }
         subscription.close();
+        owners.close();
         resolver.close();
         checks.close();
         for (FleetLoop loop : loops.values()) {

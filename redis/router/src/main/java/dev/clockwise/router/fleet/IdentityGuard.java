@@ -8,6 +8,7 @@ import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.MarkWriter;
+import dev.clockwise.router.identity.OwnerGuard;
 import dev.clockwise.router.identity.Purpose;
 import dev.clockwise.router.identity.ServerIdentity;
 import dev.clockwise.router.identity.Verdict;
@@ -56,6 +57,7 @@ public final class IdentityGuard {
 
     private final IdentityVerifier verifier;
     private final MarkWriter marks;
+    private final OwnerGuard owners;
     private final EventLoop clock;
     private final long startedAtNanos;
     private final Topology initialTopology;
@@ -72,9 +74,15 @@ public final class IdentityGuard {
      * @param writesMarks false without health checks, because a flushed or evicted mark could not be restored
      * @param needsFlush whether a node's server would be flushed before it serves again
      */
-    IdentityGuard(Environment environment, Topology initialTopology, boolean writesMarks, Predicate<Node> needsFlush) {
+    IdentityGuard(
+            Environment environment,
+            Topology initialTopology,
+            boolean writesMarks,
+            Predicate<Node> needsFlush,
+            OwnerGuard owners) {
         this.verifier = new IdentityVerifier(environment.now());
-        this.marks = new MarkWriter(verifier);
+        this.marks = new MarkWriter(verifier, owners);
+        this.owners = owners;
         this.clock = environment.loops().get(0);
         this.startedAtNanos = LoopClock.nanoTime(clock);
         this.initialTopology = initialTopology;
@@ -100,6 +108,9 @@ public final class IdentityGuard {
                                 DisconnectReason.Kind.WRONG_SERVER, verdict.problem(), verdict.mismatch()));
                     } else if (handshake.role() == ConnectionRole.ROUTER && !handshake.isAddressProbe()) {
                         handshake.setBeforeAccept(() -> {
+                            if (!replicated && rejectIfOwnersDiffer(handshake, revision, identity)) {
+                                return CompletableFuture.completedFuture(null);
+                            }
                             record(revision, verdict);
                             return replicated || verdict.status() == Status.UNDECIDED
                                     ? CompletableFuture.completedFuture(null)
@@ -107,6 +118,14 @@ public final class IdentityGuard {
                         });
                     }
                 });
+    }
+
+    private boolean rejectIfOwnersDiffer(Handshake handshake, Revision revision, ServerIdentity identity) {
+        Node node = handshake.node();
+        Optional<String> problem = owners.findContradiction(
+                revision, node, identity, verifier.lastVerdict(node).isEmpty());
+        problem.ifPresent(text -> handshake.reject(DisconnectReason.Kind.FENCED, text));
+        return problem.isPresent();
     }
 
     /** Checks the server behind a connection that does not reconnect, before it is claimed for a replicated node. */
@@ -140,6 +159,7 @@ public final class IdentityGuard {
                                 node, verdict.problem(), other -> other.runId().equals(runId));
             } else {
                 record(table.revision(), verdict);
+                owners.confirmIf(() -> haveAllAnswered(table));
                 CompletableFuture<?> unusedUpdate =
                         updateMark(table.revision(), verdict, client, mayConfirm(table, node));
             }
@@ -164,13 +184,15 @@ public final class IdentityGuard {
 
     /** Returns whether every node that may share the server under another address has had time to connect to it. */
     private boolean mayConfirm(RoutingTable table, Node node) {
-        if (!startupComplete
-                && (!isWithin(startedAtNanos, PROVISIONAL_NANOS)
-                        || table.active().stream().map(verifier::lastVerdict).allMatch(Optional::isPresent))) {
+        if (!startupComplete && (!isWithin(startedAtNanos, PROVISIONAL_NANOS) || haveAllAnswered(table))) {
             startupComplete = true;
         }
         Replacement replacement = replacements.get(Endpoint.of(node));
         return startupComplete && (replacement == null || !isWithin(replacement.atNanos(), PROVISIONAL_NANOS));
+    }
+
+    private boolean haveAllAnswered(RoutingTable table) {
+        return table.active().stream().map(verifier::lastVerdict).allMatch(Optional::isPresent);
     }
 
     private void record(Revision revision, Verdict verdict) {

@@ -41,8 +41,7 @@ final class ExpectedIdentities {
     }
 
     private void add(Topology topology, List<Member> members) {
-        String ids = topology.nodes().stream().map(Node::id).sorted().collect(Collectors.joining("\n"));
-        String scope = Sha1.hex(RespConversions.toArgument(ids)).substring(0, SCOPE_LENGTH);
+        String scope = scopeOf(topology);
         scopes.add(scope);
         for (Node node : topology.nodes()) {
             String field = Mark.nodeField(scope, node.id());
@@ -58,6 +57,11 @@ final class ExpectedIdentities {
                 }
             });
         }
+    }
+
+    static String scopeOf(Topology topology) {
+        String ids = topology.nodes().stream().map(Node::id).sorted().collect(Collectors.joining("\n"));
+        return Sha1.hex(RespConversions.toArgument(ids)).substring(0, SCOPE_LENGTH);
     }
 
     /** Returns a node's host and port, or an empty string if the node stands for a whole Redis Cluster. */

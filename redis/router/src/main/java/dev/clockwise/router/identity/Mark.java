@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * The scope is a hash of all node ids of the topology, which separates topologies that share the server. The value is
  * {@link #CONFIRMED}, or else the run id under which the field is provisional. A provisional field does not keep other
  * nodes away, because they may share the server under another address, or the address may come from a stale DNS answer.
+ * The hash also has the {@link OwnerRecord}s.
  */
 final class Mark {
 
@@ -61,6 +62,13 @@ final class Mark {
     void remove(String field) {
         if (stored.containsKey(field)) {
             toRemove.add(field);
+        }
+    }
+
+    /** Like {@link #remove}, unless this update gives the field a new value. */
+    void removeUnlessSet(String field) {
+        if (!toSet.containsKey(field)) {
+            remove(field);
         }
     }
 

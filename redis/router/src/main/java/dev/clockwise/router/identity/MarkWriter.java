@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the {@link Mark} of unreplicated servers that an {@link IdentityVerifier} has checked. The clients must report
@@ -17,11 +18,18 @@ public final class MarkWriter {
 
     private final IdentityVerifier verifier;
     private final FleetIds fleetIds;
+    private final @Nullable OwnerGuard owners;
 
     /** The node fields that this writer has last written or found in place, by server. */
     private final Map<String, Set<String>> maintainedFields = new ConcurrentHashMap<>();
 
     public MarkWriter(IdentityVerifier verifier) {
+        this(verifier, null);
+    }
+
+    /** Creates a router's writer, which also records the owners that the router serves. */
+    public MarkWriter(IdentityVerifier verifier, @Nullable OwnerGuard owners) {
+        this.owners = owners;
         this.verifier = verifier;
         this.fleetIds = verifier.fleetIds();
     }
@@ -49,6 +57,9 @@ public final class MarkWriter {
                     mark.remove(field);
                 }
             });
+            if (owners != null) {
+                owners.updateRecords(mark, revision, verdict.node(), identity);
+            }
         } else {
             mark.set(Mark.UNVERIFIED, "1");
         }

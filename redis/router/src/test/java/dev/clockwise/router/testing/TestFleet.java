@@ -22,16 +22,22 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.file.FileStore;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +110,18 @@ public final class TestFleet extends Resources {
         Path next =
                 Files.writeString(folder().resolve("next.yaml"), TopologyDocument.write(revision, DocumentFormat.YAML));
         Files.move(next, topologyFile(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Like {@link #writeTopology}, but with the history entry of a command, and without a command's checks. */
+    public void publishTopology(Revision revision) throws IOException {
+        ByteArrayOutputStream entry = new ByteArrayOutputStream();
+        try (Writer out = new OutputStreamWriter(new GZIPOutputStream(entry), StandardCharsets.UTF_8)) {
+            out.write(Instant.now() + "\ntest\ntest\n" + TopologyDocument.write(revision, DocumentFormat.YAML));
+        }
+        try (FileStore store = new FileStore(topologyFile())) {
+            store.addEntry(revision.version(), entry.toByteArray());
+        }
+        writeTopology(revision);
     }
 
     /** Starts a server without a node name. */

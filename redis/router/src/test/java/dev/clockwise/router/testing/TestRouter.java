@@ -81,7 +81,7 @@ public class TestRouter implements AutoCloseable {
         }
     }
 
-    /** Replaces the topology file, and waits until the router serves it. */
+    /** Publishes a topology, and waits until the router serves it. */
     public void serve(Topology next) throws IOException {
         publish(Revision.of(next));
         awaitEveryLoop(loop -> loop.table().topology().epoch() >= next.epoch());
@@ -92,9 +92,9 @@ public class TestRouter implements AutoCloseable {
         awaitVersion(next.version());
     }
 
-    /** Replaces the topology file and triggers a reload, without waiting for the router. */
+    /** Publishes a revision and triggers a reload, without waiting for the router. */
     public void publish(Revision next) throws IOException {
-        testFleet.writeTopology(next);
+        testFleet.publishTopology(next);
         ((StoreSource) source()).refresh();
     }
 

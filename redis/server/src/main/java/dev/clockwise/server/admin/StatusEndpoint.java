@@ -63,6 +63,8 @@ final class StatusEndpoint implements AdminEndpoint {
                 .text("storeAway", fleet.cluster().fleet().storeAway())
                 .bool("clusterAway", view.clusterAway())
                 .bool("storeBehind", view.storeBehind())
+                .bool("editRefused", view.editRefused())
+                .raw("rollbackVersion", String.valueOf(view.rollbackVersion()))
                 .text(
                         "placementFingerprint",
                         fleet.table().topology().placementFingerprint().toString())

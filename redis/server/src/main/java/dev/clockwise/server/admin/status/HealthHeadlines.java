@@ -8,6 +8,7 @@ import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.topology.RefusedEditException;
 import dev.clockwise.topology.store.StoreBehindException;
 import dev.clockwise.topology.text.Formatting;
 import dev.clockwise.topology.text.Runbook;
@@ -408,7 +409,21 @@ public final class HealthHeadlines {
                 "");
     }
 
+    private Headline refusedEdit() {
+        String command = commands.undoEdit();
+        return headline(
+                "store",
+                "An edit of the topology was refused.",
+                "It changes the owners of keys without moving them. Restore the previous document"
+                        + (command.isEmpty() ? "" : ", or roll back to it")
+                        + ". Then make the change with a command, as in " + RefusedEditException.GUIDE + ".",
+                command);
+    }
+
     private Headline staleTopology() {
+        if (reports.stream().anyMatch(report -> report.view().editRefused())) {
+            return refusedEdit();
+        }
         if (view.isWaitingForStore(worst)) {
             return waitingForStore();
         }

@@ -4,6 +4,7 @@ import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.node.IdentityMismatch;
+import dev.clockwise.topology.RefusedEditException;
 import dev.clockwise.topology.json.RedactedAddress;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param storeAway whether the router cannot read the topology store
  * @param clusterAway whether the unreadable store is a Redis Cluster
  * @param storeBehind whether the router or a server has seen a newer topology than the store has
+ * @param editRefused whether the router refuses a manual edit that changes owners
+ * @param rollbackVersion the version in the history that undoes that edit, or null
  * @param replicationProblem why a failover or resync is blocked, or null
  */
 public record RouterView(
@@ -34,6 +37,8 @@ public record RouterView(
         boolean storeAway,
         boolean clusterAway,
         boolean storeBehind,
+        boolean editRefused,
+        @Nullable Long rollbackVersion,
         @Nullable String replicationProblem,
         CommandTarget target) {
 
@@ -100,6 +105,7 @@ public record RouterView(
     }
 
     public static RouterView of(FleetSnapshot fleet) {
+        RefusedEditException edit = fleet.cluster().fleet().refusedEdit();
         return new RouterView(
                 "this router",
                 FleetKind.configuredIn(fleet.table()).backendName(fleet.table()),
@@ -111,6 +117,8 @@ public record RouterView(
                 fleet.cluster().fleet().storeAway() != null,
                 fleet.cluster().isClusterAway(),
                 fleet.cluster().fleet().isStoreBehind(),
+                edit != null,
+                edit == null ? null : edit.rollbackVersion(),
                 fleet.cluster().router().replicationMeter().problem(),
                 fleet.cluster().target());
     }

@@ -32,6 +32,8 @@ public final class RouterViewParser {
         List<HealthProblem> problems = items(health, "problems").stream()
                 .flatMap(RouterViewParser::parseProblem)
                 .toList();
+        boolean editRefused = fields.find("editRefused") != null && flag(fields, "editRefused"); // absent in 1.4
+        String rollbackVersion = editRefused ? textOrNull(fields, "rollbackVersion") : null;
         return new RouterView(
                 adminUrl,
                 text(fields, "backend"),
@@ -43,6 +45,8 @@ public final class RouterViewParser {
                 !isNull(fields, "storeAway"),
                 flag(fields, "clusterAway"),
                 flag(fields, "storeBehind"),
+                editRefused,
+                rollbackVersion == null ? null : Long.valueOf(rollbackVersion),
                 textOrNull(fields, "replicationProblem"),
                 new CommandTarget(text(fields, "topology"), text(fields, "nodeOptions")));
     }

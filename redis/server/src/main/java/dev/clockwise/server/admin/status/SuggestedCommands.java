@@ -5,7 +5,9 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -81,6 +83,16 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
 
     private boolean canMove() {
         return canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
+    }
+
+    /** Suggests republishing the owners that were served before an edit that the routers refuse. */
+    String undoEdit() {
+        return views.stream()
+                .map(RouterView::rollbackVersion)
+                .filter(Objects::nonNull)
+                .max(Comparator.naturalOrder())
+                .map(version -> commandIf(true, "topology rollback", " " + version + " --yes"))
+                .orElse("");
     }
 
     String listRouters() {

@@ -1,0 +1,100 @@
+package dev.clockwise.router.identity;
+
+import dev.clockwise.Node;
+import dev.clockwise.router.identity.OwnerEvidence.Decision;
+import dev.clockwise.router.identity.OwnerEvidence.Outcome;
+import dev.clockwise.router.identity.OwnerEvidence.Serving;
+import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.EditCheck;
+import dev.clockwise.topology.HistoryEntry;
+import dev.clockwise.topology.RefusedEditException;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.text.Formatting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses a manual edit that changes owners: collects the {@link OwnerEvidence}, and words the refusal. Thread-safe. */
+public final class OwnerCheck implements EditCheck {
+
+    private final String sourceName;
+    private final NodeOptions options;
+    private final Function<Revision, OwnerRecord> currentRecord;
+
+    /** Creates the check for a source that no router follows yet. */
+    public OwnerCheck(String sourceName, NodeOptions options) {
+        this(sourceName, options, OwnerRecord::of);
+    }
+
+    OwnerCheck(String sourceName, NodeOptions options, Function<Revision, OwnerRecord> currentRecord) {
+        this.sourceName = sourceName;
+        this.options = options;
+        this.currentRecord = currentRecord;
+    }
+
+    @Override
+    public void check(@Nullable Revision current, Revision candidate, Versions history) {
+        if (current == null || !isAdoptedWithoutServers(current, candidate, history)) {
+            var unused = decide(current, candidate, history);
+        }
+    }
+
+    /** The steps of a move must not wait for a query, and a repair must not wait for the server that it removes. */
+    private static boolean isAdoptedWithoutServers(Revision current, Revision candidate, Versions history) {
+        boolean followsDirectly =
+                candidate.version() == current.version() + 1 || candidate.state() != Revision.State.PLAIN;
+        return candidate.replication().isPresent()
+                || candidate.completes(current)
+                || (followsDirectly
+                        && (candidate.topology().equals(current.topology())
+                                || Owners.of(candidate).isSameAs(Owners.of(current))))
+                || history.since(candidate.version()).stream()
+                        .anyMatch(entry -> entry.when().isPresent());
+    }
+
+    /**
+     * Asks the servers, and decides. A starting router accepts an outdated document, as it does if the document is
+     * fenced out: it does not use the servers that contradict it, and waits for a newer one.
+     *
+     * @throws RefusedEditException if the document is refused
+     */
+    Decision decide(@Nullable Revision current, Revision candidate, Versions history) {
+        if (candidate.replication().isPresent()) {
+            return new Decision(Outcome.ADOPT, null, true);
+        }
+        Serving serving = current == null
+                ? null
+                : new Serving(currentRecord.apply(current), current.topology().nodes());
+        List<Node> nodes = new ArrayList<>(candidate.topology().nodes());
+        nodes.addAll(serving == null ? List.of() : serving.nodes());
+        OwnerEvidence evidence = OwnerSurvey.read(nodes, options);
+        Decision decision = evidence.decide(candidate, serving, history);
+        if (decision.outcome() == Outcome.ADOPT || (current == null && decision.outcome() == Outcome.REFUSE_OUTDATED)) {
+            return decision;
+        }
+        if (current != null) {
+            history.keep(current);
+        }
+        throw refusal(candidate, Objects.requireNonNull(decision.expected()), evidence.hasKeys(), history);
+    }
+
+    private RefusedEditException refusal(Revision edit, OwnerRecord expected, boolean hasKeys, Versions history) {
+        Long rollbackVersion = history.since(expected.version()).stream()
+                .filter(entry -> Owners.of(entry.revision()).isSameAs(expected.owners()))
+                .map(HistoryEntry::version)
+                .findFirst()
+                .orElse(null);
+        String problem = "version " + edit.version() + " changes the owners of keys without moving them, and "
+                + (hasKeys ? "the servers have keys" : "not all servers are known to be empty")
+                + (edit.topology().isCache() ? " (\"cache: true\" covers neither unsharded keys nor replicas)" : "");
+        String remedy = "restore the document of version " + expected.version()
+                + (rollbackVersion == null
+                        ? ""
+                        : ", or run clockwise topology rollback -t " + Formatting.shellQuote(sourceName) + " "
+                                + rollbackVersion + " --yes")
+                + "; then make the change with a command, as in " + RefusedEditException.GUIDE;
+        return new RefusedEditException(sourceName, problem, remedy, rollbackVersion);
+    }
+}
