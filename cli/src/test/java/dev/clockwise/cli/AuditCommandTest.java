@@ -78,7 +78,7 @@ class AuditCommandTest {
     void join() throws IOException {
         set(MOVED_KEYS, "old");
         set(UNMOVED_KEYS, "kept");
-        assertThat(apply("--add c --address c=" + address(2)).err()).doesNotContain("warning");
+        assertThat(apply("--add c --address c=" + address(2)).err()).doesNotContain("stale");
     }
 
     @Test
@@ -236,7 +236,7 @@ class AuditCommandTest {
     }
 
     private CommandRun apply(String change) {
-        CommandRun run = run("plan", change + " --apply");
+        CommandRun run = run("plan", change + " --apply --force");
         assertThat(run.code()).as(run.err()).isZero();
         ((StoreSource) router.server().clusters().get(0).source()).refresh();
         awaitVersionInClientNames();

@@ -1,10 +1,13 @@
 package dev.clockwise.cli;
 
+import static dev.clockwise.testkit.Waits.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.placement.ModuloRule;
@@ -60,6 +63,22 @@ class ChangeMatrixTest {
             replicated-left-server   -      -      -      -        force   still at the former address
             dead-server-removed      never  ok     ok     ok       -       no-answer
             foreign-keys             force  -      -      -        -       new to this fleet and not empty
+            hidden-keys              ok     force  force  force    -       makes \\d+ keys on running servers unreachable
+            hidden-keys-in-cache     ok     ok     ok     ok       -       -
+            hidden-unsharded-keys    -      force  force  force    -       makes 200 keys on running servers unreachable
+            stale-values             -      force  force  force    -       makes 1 stale value visible
+            new-server               ok     force  force  force    -       on running servers unreachable
+            dead-server-replaced     never  ok     ok     ok       -       no-answer
+            dead-server-stays        never  force  force  force    -       no-answer|cannot be checked
+            locked-server-removed    never  force  force  force    -       no-answer|cannot be checked
+            only-copies              force  -      -      -        -       their owners lack 1 key
+            replicated-fewer-copies  force  -      -      -        -       fewer live copies than now .only 1 of 2
+            other-release            force  force  force  force    ok      runs another release
+            newer-release            force  force  force  force    ok      runs another release
+            other-release-repair     -      ok     ok     ok       -       -
+            replicated-repair        ok     -      -      -        -       -
+            rejected-field           -      -      never  never    -       rejects the field "cache"
+            unsupported-release      never  never  never  never    ok      older release than 1.4
             """;
 
     @RegisterExtension
@@ -178,7 +197,8 @@ class ChangeMatrixTest {
             case "replicated-owners" -> requestWeight();
             case "replicated-edit" -> {
                 requestHarmlessChange();
-                Revision edited = operator.revision().then(topology().with(node("a").withWeight(BigDecimal.TEN)));
+                Revision edited =
+                        operator.revision().then(topology().with(node("a").withWeight(BigDecimal.TEN)));
                 fleet.writeTopology(edited);
             }
             case "replicated-new-server" -> requestNewServer();
@@ -187,12 +207,79 @@ class ChangeMatrixTest {
                 operator.run(0, "plan --apply --force --address b=" + address(fleet.startNode("new")));
             }
             case "dead-server-removed" -> {
-                request("--remove c", topology -> topology.minus("c"));
+                requestRemoval();
                 fleet.kill("c");
             }
             case "foreign-keys" -> {
                 requestNewServer();
                 FleetOperator.keys().forEach(key -> fleet.callNode("new", "SET other-" + key + " x"));
+            }
+            default -> arrangeKeysOrRouters(hazard);
+        }
+    }
+
+    private void arrangeKeysOrRouters(String hazard) throws Exception {
+        switch (hazard) {
+            case "hidden-keys" -> requestWeight();
+            case "hidden-keys-in-cache" -> {
+                publish(operator.revision().then(topology().withCache(true)));
+                requestWeight();
+            }
+            case "hidden-unsharded-keys" -> {
+                fleet.callAllNodes("FLUSHALL");
+                FleetOperator.keys().forEach(key -> fleet.callNode("a", "SET " + key + " v"));
+                Sharding sharding = Sharding.of(List.of("page:"), "a");
+                publish(operator.revision().then(topology().withCache(true).withSharding(sharding)));
+                request("--unsharded-node b", topology -> topology.withSharding(sharding.withUnshardedNode("b")));
+            }
+            case "stale-values" -> {
+                String key = keyOf("c");
+                fleet.callAllNodes("FLUSHALL");
+                fleet.callNode(Placement.of(topology().minus("c")).owner(key).id(), "SET " + key + " stale");
+                requestRemoval();
+            }
+            case "new-server" -> requestNewServer();
+            case "dead-server-replaced" -> {
+                requestNewServer();
+                fleet.kill("a");
+            }
+            case "dead-server-stays" -> {
+                fleet.callAllNodes("FLUSHALL");
+                requestWeight();
+                fleet.kill("b");
+            }
+            case "locked-server-removed" -> {
+                requestRemoval();
+                fleet.callNode("c", "CONFIG SET requirepass other");
+            }
+            case "only-copies" -> {
+                operator.run(0, "move --yes --weight a=2");
+                String key = keyOf("c");
+                fleet.callNode("c", "DEL " + key);
+                fleet.callNode(Placement.of(topology().minus("c")).owner(key).id(), "SET " + key + " only");
+                requestRemoval();
+            }
+            case "replicated-fewer-copies" -> {
+                failOver("b");
+                requestRemoval();
+            }
+            case "other-release", "newer-release", "unsupported-release" -> {
+                requestHarmlessChange();
+                connectRouterOfLevel(hazard.startsWith("other") ? 4 : hazard.startsWith("newer") ? 6 : 3);
+            }
+            case "other-release-repair" -> {
+                requestRemoval();
+                fleet.kill("c");
+                connectRouterOfLevel(4);
+            }
+            case "replicated-repair" -> {
+                failOver("c");
+                requestRemoval();
+                connectRouterOfLevel(4);
+            }
+            case "rejected-field" -> {
+                request("", topology -> topology.withCache(true));
+                connectRouterOfLevel(4);
             }
             default -> throw new AssertionError(hazard);
         }
@@ -205,6 +292,23 @@ class ChangeMatrixTest {
         }
         Node drained = fleet.startNode("spare").withWeight(BigDecimal.ZERO);
         request("--add spare=0 --address spare=" + address(drained), topology -> topology.plus(drained));
+    }
+
+    /** Kills a server, and waits until a router has published its failover. */
+    private void failOver(String id) throws IOException {
+        operator.startRouter();
+        fleet.kill(id);
+        until(() -> !operator.revision().replication().orElseThrow().notInSync().isEmpty());
+    }
+
+    /** Connects as a router that announces a release. The level of release 1.4 is 4. */
+    private void connectRouterOfLevel(int level) throws IOException {
+        // Without a version, the connection does not take part in a move, and does not delay it.
+        connect("app/f" + level + "/0123abcd");
+    }
+
+    private void requestRemoval() throws IOException {
+        request("--remove c", topology -> topology.minus("c"));
     }
 
     private void requestWeight() throws IOException {
@@ -249,7 +353,9 @@ class ChangeMatrixTest {
 
     private void publish(Revision next) {
         try (TopologySource source = TopologySource.open(fleet.topologyFile())) {
-            source.propose(next.version() - 1, next, "test").toCompletableFuture().join();
+            source.propose(next.version() - 1, next, "test")
+                    .toCompletableFuture()
+                    .join();
         }
     }
 

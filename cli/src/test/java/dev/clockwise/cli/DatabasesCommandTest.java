@@ -152,7 +152,7 @@ class DatabasesCommandTest {
         assertThat(operator.run(2, RAISE).err()).contains("\"b\"", "add +select");
         fleet.kill("b");
         assertThat(operator.run(2, RAISE).err()).contains("could not check", "--force");
-        assertThat(operator.run(0, RAISE + " --force").text()).contains("did not check 1 node");
+        assertThat(operator.run(0, RAISE + " --force").err()).contains("warning: could not check a server");
 
         Node small = fleet.startNode("small", "--databases", "2");
         String replace = "plan --apply --replace b=" + small.address();

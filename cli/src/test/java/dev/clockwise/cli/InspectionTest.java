@@ -63,11 +63,4 @@ class InspectionTest {
         operator.killMove("--remove b", Step.COMPARE, topology -> topology.minus("b"));
         assertThat(operator.run(1, "audit").text()).doesNotContain("--remove");
     }
-
-    @Test
-    void olderRouterIsReportedUnderRouters() throws Exception {
-        operator.startNodes(2, 1);
-        fleet.add(fleet.server("b").connect()).call("CLIENT SETNAME app/0123abcd,version:1");
-        assertThat(operator.run(2, "move --shard k --unsharded-node a").err()).contains("(routers)");
-    }
 }

@@ -121,7 +121,7 @@ class LossAdviceTest {
         assertThat(advice)
                 .contains("was restarted", lost(0, moved, 0), lost(1, moved, 0))
                 .contains("serves the " + 2 * moved + " remaining originals", "It hides all later writes")
-                .doesNotContain(FORCE, "flush");
+                .doesNotContain("--cancel --force", "flush");
 
         follow(advice, ROLLBACK, " --yes");
         operator.assertCopies(1);
@@ -149,7 +149,7 @@ class LossAdviceTest {
     void markersOfAnAbandonedCleanupDoNotBlockDroppingTheirDatabase() throws Exception {
         long version = operator.revision().version();
         addWithoutCleanup(fleet.startNode("c"));
-        operator.run(0, "topology rollback --yes " + version);
+        operator.run(0, "topology rollback --yes --force " + version);
         for (String id : List.of("a", "b")) {
             fleet.server(id).eval("redis.call('SELECT', 1) redis.call('DEL', unpack(redis.call('KEYS', 'k*')))");
         }

@@ -312,7 +312,7 @@ class MoveCommandTest {
             mover.move(source.current().topology(), TopologyDocument.read(draft));
         }
         assertThat(refusals).hasSize(2).allMatch(line -> line.contains("still deleting keys"));
-        run(0, "topology rollback 1 --yes");
+        run(0, "topology rollback 1 --yes --force");
     }
 
     @Test

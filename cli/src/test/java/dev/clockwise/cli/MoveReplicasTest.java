@@ -12,6 +12,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.wire.reply.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -228,9 +229,10 @@ class MoveReplicasTest {
         Revision before = operator.revision();
         String role =
                 Presence.roleOf(before.topology(), before.topology().nodes().get(0));
-        // Make this connection look like a router of an older release.
+        // Make this connection look like a router that cannot replicate.
         router.call("CLIENT SETNAME "
-                + new Presence("old/0123abcd", role, before.version(), 0, "", false, false).toClientName());
+                + new Presence(Release.announce("app", "0123abcd"), role, before.version(), 0, "", false, false)
+                        .toClientName());
 
         CommandRun run = operator.run(2, "move --replicas 3 --zone a=east,b=east --yes --json");
 
@@ -243,7 +245,7 @@ class MoveReplicasTest {
                         "warning eviction",
                         "warning zones");
         assertThat(run.text().contains("only the keys that FCALL declares")).isEqualTo(hasFunctions);
-        assertThat(run.text()).contains("older release", "split large (string, 1.9 MiB)");
+        assertThat(run.text()).contains("cannot replicate", "split large (string, 1.9 MiB)");
         fleet.callNode("a", "ACL SETUSER default -hincrby -sscan");
         assertThat(operator.run(2, "move --replicas 2").text()).contains("forbids HINCRBY, SSCAN");
         fleet.callNode("a", "ACL SETUSER default +@all resetkeys ~k* ~clockwise:fence");

@@ -65,7 +65,8 @@ class NonMemberIdentityTest {
         assertRefused("move --yes --force --weight c=1", foreignClient);
 
         operator.run(0, "accept c --yes");
-        operator.run(0, "move --yes --weight c=1");
+        assertThat(operator.run(1, "move --yes --weight c=1").text()).contains("their owners lack");
+        operator.run(0, "move --yes --force --weight c=1");
     }
 
     @Test

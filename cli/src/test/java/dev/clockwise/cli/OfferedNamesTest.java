@@ -21,6 +21,7 @@ import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.wire.reply.Release;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -68,6 +69,11 @@ class OfferedNamesTest {
     void mavenAndTheCommandHaveOneVersion() {
         assertThat(CommandRun.of("--version").lines())
                 .containsExactly("clockwise " + System.getProperty("clockwise.version"));
+    }
+
+    @Test
+    void announcedReleaseIsTheMajorAndMinorVersion() {
+        assertThat(System.getProperty("clockwise.version")).startsWith(Release.CURRENT + ".");
     }
 
     @Test

@@ -74,7 +74,7 @@ class OutdatedRouterTest {
         ServedRouter outdated = site.startRouter(copy.toString());
         eventually(() -> site.status(0));
 
-        site.run(0, "plan --apply --add d --address d=" + site.startServer("d"));
+        site.run(0, "plan --apply --force --add d --address d=" + site.startServer("d"));
         eventually(() -> assertThat(site.status(1))
                 .contains("WARNING: The routers disagree")
                 .doesNotContain("HEALTHY"));

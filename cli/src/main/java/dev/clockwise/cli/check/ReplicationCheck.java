@@ -27,10 +27,10 @@ final class ReplicationCheck {
         if (!revision.replicationFits()) {
             findings.add(new CheckFinding(
                     FindingName.REPLICATION_MISFIT,
-                    ReplicationStatus.MISMATCH_MESSAGE,
+                    Replication.MISMATCH_MESSAGE,
                     null,
                     "a replicated topology must only be changed by a move",
-                    ReplicationStatus.MISMATCH_REMEDY));
+                    Replication.MISMATCH_REMEDY));
         }
         return findings;
     }

@@ -5,11 +5,11 @@ import dev.clockwise.Placement;
 import dev.clockwise.cli.keys.KeyArguments;
 import dev.clockwise.cli.options.CopiesOption;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.json.ExplanationJson;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -63,7 +63,7 @@ public final class ExplainCommand extends ReportCommand {
         });
         topology.hashTagWarning().checkArguments(List.of(key), terminal);
         if (!named.revision().replicationFits()) {
-            terminal.warn("warning: " + ReplicationStatus.MISMATCH_MESSAGE);
+            terminal.warn("warning: " + Replication.MISMATCH_MESSAGE);
         }
         return explanation.owners().isEmpty() ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }

@@ -1,7 +1,9 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.cli.options.ClusterOptions;
+import dev.clockwise.cli.options.Confirmation;
 import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -11,13 +13,14 @@ import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.MoveReporter;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.change.ChangePipeline;
+import dev.clockwise.mover.change.Review;
 import dev.clockwise.mover.cluster.ClusterClient;
 import dev.clockwise.mover.cluster.ClusterMover;
 import dev.clockwise.mover.cluster.ClusterSnapshot;
 import dev.clockwise.mover.cluster.SlotMovePlanner;
 import dev.clockwise.mover.cluster.SlotPreflight;
 import dev.clockwise.mover.cluster.WeightChange;
-import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.cluster.ClusterAddress;
 import dev.clockwise.server.document.StateDirectory;
@@ -72,7 +75,7 @@ final class ClusterMove {
             Revision before = Objects.requireNonNull(expected.get());
             Revision next = before.then(
                     before.topology().with(before.topology().nodes().get(0).withAddress(uri)));
-            publisher.publish(before, next, TopologyPublisher.commandLineForHistory(command), message -> {});
+            publisher.publish(before, next, RecordedCommand.of(command), message -> {});
             expected.set(next);
         };
     }
@@ -120,12 +123,16 @@ final class ClusterMove {
                     () -> SlotPreflight.of(cluster, snapshot, plan.goal(), settings.allKeys()));
             SlotPreflight preflight = check.apply(plan.snapshot());
             output.printPreflight(preflight);
-            if (!confirm(preflight)) {
+            Confirmation confirmation = new Confirmation(terminal, settings.yes(), settings.json());
+            Review review = new Review(
+                    preflight::findings,
+                    () -> confirmation.ask("Move the slots now?"),
+                    () -> check.apply(planner.requireUnchanged(plan)).findings());
+            Review.Verdict verdict = ChangePipeline.decide(review, settings.force());
+            if (verdict != Review.Verdict.APPROVED) {
+                output.printJson(verdict == Review.Verdict.REFUSED ? "refused" : "declined", null);
+                new MoveText(terminal).reportNotMoved(verdict, preflight.findings(), confirmation, "");
                 return ExitCodes.PROBLEM_FOUND;
-            }
-            if (!settings.yes()) {
-                SlotPreflight latest = check.apply(planner.requireUnchanged(plan));
-                PreflightFinding.requireConfirmed(preflight.findings(), latest.findings());
             }
             bytesPerKey = preflight.bytes() / Math.max(1, preflight.keys());
         }
@@ -134,22 +141,6 @@ final class ClusterMove {
         try (MoveReporter reporter = output.startReporter(plan.snapshot(), settings.credentials()::applyTo)) {
             return run(mover, () -> planner.complete(plan), plan.isRecorded(), ClusterMover.Status.MOVED);
         }
-    }
-
-    private boolean confirm(SlotPreflight preflight) {
-        if (preflight.hasFinding(PreflightFinding.Level.REFUSED)) {
-            output.printJson("refused", null);
-            throw new CliException("a preflight check rejected this move ("
-                    + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed");
-        }
-        boolean risky = preflight.hasFinding(PreflightFinding.Level.RISK) && !settings.force();
-        boolean interactive = terminal.stdinIsTty() && !settings.json();
-        if (!risky && (settings.yes() || (interactive && terminal.confirm("Move the slots now?")))) {
-            return true;
-        }
-        output.printJson("declined", null);
-        terminal.warn(MoveText.notMovedMessage(risky, interactive));
-        return false;
     }
 
     /**

@@ -2,14 +2,14 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.Confirmation;
 import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.NumericOptions;
-import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.plan.AddressValidator;
 import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -19,20 +19,21 @@ import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;
 import dev.clockwise.inspect.MoveReporter;
-import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.inspect.client.MoveException;
+import dev.clockwise.mover.change.Change;
+import dev.clockwise.mover.change.ChangePipeline;
+import dev.clockwise.mover.change.MoveAssessment;
+import dev.clockwise.mover.change.Review;
+import dev.clockwise.mover.change.ServerAccess;
 import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.MovePlan;
 import dev.clockwise.mover.move.Mover;
-import dev.clockwise.mover.preflight.PrefixCheck;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.preflight.RehearsalCheck;
-import dev.clockwise.mover.preflight.TrafficCheck;
 import dev.clockwise.mover.throttle.Throttle;
-import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
@@ -48,6 +49,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -97,18 +99,13 @@ public final class MoveCommand implements Callable<Integer> {
     private final MoveText text;
     private final MoveJson jsonReport = new MoveJson();
 
-    /** The big keys already reported by the preflight check. */
-    private List<BigKey> knownBigKeys = List.of();
+    /** The result of the preflight checks; null if they have not run. */
+    private @Nullable Preflight preflight;
 
-    /** The number of keys to copy according to the preflight check; 0 if it has not run. */
-    private long plannedKeys;
+    private int exitCode = ExitCodes.PROBLEM_FOUND;
 
     /** Whether replication is enabled before or after the move. */
     private boolean replicated;
-
-    private boolean onlyDatabasesChange;
-
-    private UnshardAdvice unshardAdvice = UnshardAdvice.NONE;
 
     /** The topologies whose Redis nodes receive progress reports. Routers show these reports on their web page. */
     private List<Topology> progressTopologies = List.of();
@@ -152,8 +149,9 @@ public final class MoveCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Continue even if the preflight checks find a risk or a router must be fenced off."
-                    + " With --cancel, also delete leftover keys that were kept as a precaution.")
+            description =
+                    "Continue even if the preflight checks find a risk, or a router runs another release or must be fenced off."
+                            + " With --cancel, also delete leftover keys that were kept as a precaution.")
     private boolean force;
 
     @Option(names = "--json", description = "Print one JSON document when the move finishes.")
@@ -166,7 +164,7 @@ public final class MoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MoveOptions options = MoveOptions.of(TopologyPublisher.commandLineForHistory(spec))
+        MoveOptions options = MoveOptions.of(RecordedCommand.of(spec))
                 .withThrottle(throttleOption.throttle())
                 .withNodeOptions(credentials::applyTo)
                 .withForce(force)
@@ -187,69 +185,88 @@ public final class MoveCommand implements Callable<Integer> {
                 return moveSlots(
                         resolved,
                         options,
-                        ClusterMove.uriPublisher(new TopologyPublisher(location, source, credentials), source, spec));
-            }
-            SeenVersions.read(source.current(), credentials::applyTo)
-                    .ignoringRoutersIf(force && targetOptions.isCancel())
-                    .requireNotAhead(source);
-            replicated = source.current().replication().isPresent();
-            progressTopologies = List.of(source.current().topology());
-            if (targetOptions.isCancel()) {
-                return run(location, source, options, force ? Mover::cancelByForce : Mover::cancel);
+                        ClusterMove.uriPublisher(new TopologyPublisher(location, source), source, spec));
             }
             Revision current = source.current();
-            MovePlan.requireVersionsLeft(current);
-            ReplicationStatus.requireConsistent(current);
+            replicated = current.replication().isPresent();
+            progressTopologies = List.of(current.topology());
+            if (targetOptions.isCancel()) {
+                Runnable cancel = () -> run(location, source, options, force ? Mover::cancelByForce : Mover::cancel);
+                runPipeline(Change.Kind.CANCEL, location, source, current, current, Review.NONE, cancel);
+                return exitCode;
+            }
             Optional<MoveRecord> unfinished = MovePlan.findUnfinished(
-                    source, options, last -> targetOptions.requests(last, location, source, terminal));
+                    source, credentials::applyTo, last -> targetOptions.requests(last, location, source, terminal));
             if (unfinished.isPresent()) {
-                return resumeCleanup(location, source, options, unfinished.get());
+                resumeCleanup(location, source, options, unfinished.get());
+                return exitCode;
             }
             NamedTopology before = new NamedTopology(location.toString(), current);
             NamedTopology target = targetOptions.resolveTarget(location, before, source, terminal);
             TopologyOptions.requireActiveNode(target.topology());
-            AddressValidator.requireEmbeddedOnlyInFile(location, target.topology());
+            TopologyPublisher.requireEmbeddedOnlyInFile(location, target.topology());
             Topology after = provisioner.provision(location, target.topology());
-            progressTopologies = List.of(current.topology(), after);
-            MovePlan plan = new MovePlan(source, current, after, targetOptions.setsReplicas());
-            replicated = plan.isReplicated();
-            if (plan.isCleanupOnly()) {
-                // The cleanup must not cancel another user's move.
-                TopologyPublisher.requireNoActiveMove(current, force);
-            } else {
-                plan.requireSupported(MoveCommandLine.of(location, credentials, "--replicas 1"));
-                SeenVersions.read(
-                                after.nodes().stream()
-                                        .filter(node ->
-                                                !current.topology().nodes().contains(node))
-                                        .toList(),
-                                credentials::applyTo)
-                        .requireNotAhead(source);
-                onlyDatabasesChange = MoveText.differOnlyInDatabases(current.topology(), after);
-                NamedTopology next = new NamedTopology(target.name(), current.then(after));
-                showPlan(before, next);
-                printText(() -> text.printDroppedDatabases(current.topology(), after));
-                Preflight surveyed = runPreflight(plan, options);
-                Preflight preflight = BusyIndicator.run(
-                        terminal, "sampling commands", () -> checkKeyUse(surveyed, current, after, options));
-                if (targetOptions.hasDocuments()) {
-                    preflight = preflight.withFindings(
-                            plan.checkDocument(target.name(), target.revision().version()));
-                }
-                if (!confirm(preflight, options.throttle())) {
-                    return reportNotMoved(
-                            location, preflight, adviseOnStoppedNodes(location, before, next, preflight.stopped()));
-                }
-                if (!yes) {
-                    PreflightFinding.requireConfirmed(
-                            surveyed.findings(), runPreflight(plan, options).findings());
-                    PreflightFinding.requireConfirmed(
-                            preflight.findings(),
-                            RehearsalCheck.of(current, after, options.nodeOptions())
-                                    .findings());
-                }
-            }
-            return run(location, source, options, mover -> endRehearsal(plan.run(mover), current.topology(), location));
+            move(location, new MovePlan(source, current, after, targetOptions.setsReplicas()), target, options);
+            return exitCode;
+        }
+    }
+
+    private Review.Verdict runPipeline(
+            Change.Kind kind,
+            TopologyLocation location,
+            TopologySource source,
+            Revision current,
+            Revision next,
+            Review review,
+            Runnable work) {
+        ServerAccess access = new ServerAccess(ServerAccess.Scope.ALL, credentials::applyTo);
+        return new ChangePipeline(access, force, terminal::warn, terminal::printErr)
+                .run(
+                        Change.of(kind, source, current, next, MoveCommandLine.commands(location, credentials)),
+                        review,
+                        work);
+    }
+
+    private void move(TopologyLocation location, MovePlan plan, NamedTopology target, MoveOptions options) {
+        TopologySource source = plan.source();
+        Revision current = plan.current();
+        progressTopologies = List.of(current.topology(), plan.after());
+        replicated = plan.isReplicated();
+        Runnable work = () ->
+                run(location, source, options, mover -> endRehearsal(plan.run(mover), current.topology(), location));
+        if (plan.isCleanupOnly()) {
+            runPipeline(Change.Kind.CLEANUP, location, source, current, current, Review.NONE, work);
+            return;
+        }
+        plan.requireSupported(MoveCommandLine.of(location, credentials, "--replicas 1"));
+        NamedTopology before = new NamedTopology(location.toString(), current);
+        NamedTopology next = new NamedTopology(target.name(), current.then(plan.after()));
+        boolean onlyDatabasesChange = MoveText.differOnlyInDatabases(current.topology(), plan.after());
+        MoveAssessment assessment = new MoveAssessment(plan, options, allKeys);
+        Review review = new Review(
+                () -> {
+                    showPlan(before, next);
+                    printText(() -> text.printDroppedDatabases(current.topology(), plan.after()));
+                    List<PreflightFinding> ofDocument = targetOptions.hasDocuments()
+                            ? plan.checkDocument(
+                                    target.name(), target.revision().version())
+                            : List.of();
+                    return showPreflight(assessment, ofDocument, onlyDatabasesChange ? null : options.throttle());
+                },
+                () -> confirmation().ask(onlyDatabasesChange ? "Change the databases now?" : "Move the keys now?"),
+                () -> BusyIndicator.run(terminal, "checking the servers", assessment::repeat));
+        Review.Verdict verdict =
+                runPipeline(Change.Kind.MOVE, location, source, current, next.revision(), review, work);
+        if (verdict != Review.Verdict.APPROVED) {
+            printJson(location, verdict == Review.Verdict.REFUSED ? "refused" : "declined");
+            Preflight shown = Objects.requireNonNull(preflight);
+            boolean isUnanswered =
+                    shown.findings().stream().anyMatch(finding -> finding.name().equals("no-answer"));
+            text.reportNotMoved(
+                    verdict,
+                    shown.findings(),
+                    confirmation(),
+                    isUnanswered ? adviseOnStoppedNodes(location, before, next, shown.stopped()) : "");
         }
     }
 
@@ -268,38 +285,46 @@ public final class MoveCommand implements Callable<Integer> {
         return new ClusterMove(terminal, cluster, settings, uriPublisher).run(targetOptions, spec);
     }
 
-    private Preflight runPreflight(MovePlan plan, MoveOptions options) {
-        return BusyIndicator.run(terminal, "checking the servers", () -> plan.preflight(options, allKeys));
-    }
-
-    /** Adds the findings on how clients use keys. The records are read last, so that they cover the sample. */
-    private Preflight checkKeyUse(Preflight surveyed, Revision current, Topology after, MoveOptions options) {
-        if (surveyed.hasFinding(PreflightFinding.Level.REFUSED)) {
-            return surveyed;
-        }
-        Preflight sampled = TrafficCheck.addTo(surveyed, current, after, options.nodeOptions())
-                .withFindings(PrefixCheck.check(current.topology(), after, options.nodeOptions()));
-        RehearsalCheck rehearsal = RehearsalCheck.of(current, after, options.nodeOptions());
-        unshardAdvice = UnshardAdvice.of(rehearsal.prefixesToUnshard(), targetOptions, spec);
+    /** Runs the preflight checks and prints their result, with an estimate unless {@code throttle} is null. */
+    private List<PreflightFinding> showPreflight(
+            MoveAssessment assessment, List<PreflightFinding> ofDocument, @Nullable Throttle throttle) {
+        Preflight surveyed = BusyIndicator.run(terminal, "checking the servers", assessment::checkServers);
+        Preflight result = BusyIndicator.run(terminal, "sampling commands", () -> assessment.checkKeyUse(surveyed))
+                .withFindings(ofDocument);
+        preflight = result;
+        UnshardAdvice unshardAdvice = UnshardAdvice.of(assessment.prefixesToUnshard(), targetOptions, spec);
         jsonReport.add(unshardAdvice);
-        return sampled.withFindings(rehearsal.findings());
+        jsonReport.add(result);
+        if (throttle != null) {
+            printText(() -> text.printEstimate(result, throttle, replicated));
+        }
+        printText(() -> text.printFindings(result));
+        if (!(force && yes)) {
+            printText(() -> unshardAdvice.lines().forEach(terminal::println));
+        }
+        return result.findings();
     }
 
     /** Finishes the cleanup of an interrupted run of the same move. */
-    private int resumeCleanup(
+    private void resumeCleanup(
             TopologyLocation location, TopologySource source, MoveOptions options, MoveRecord lastMove) {
-        terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
-        if (!yes && !(isInteractive() && terminal.confirm("Delete them now?"))) {
-            printJson(location, "declined");
-            terminal.warn("not finished" + (isInteractive() ? "" : ": add --yes to delete the leftover keys")
-                    + "; nothing was changed");
-            return ExitCodes.PROBLEM_FOUND;
-        }
-        return run(
+        Review review = Review.of(List::of, () -> {
+            terminal.printErr("this move has already cut over; only its leftover keys remain to be deleted");
+            return confirmation().ask("Delete them now?");
+        });
+        Runnable work = () -> run(
                 location,
                 source,
                 options,
                 mover -> endRehearsal(mover.move(lastMove.before(), lastMove.after()), lastMove.before(), location));
+        Revision current = source.current();
+        if (runPipeline(Change.Kind.CLEANUP, location, source, current, current, review, work)
+                != Review.Verdict.APPROVED) {
+            printJson(location, "declined");
+            terminal.warn(
+                    "not finished" + (confirmation().isInteractive() ? "" : ": add --yes to delete the leftover keys")
+                            + "; nothing was changed");
+        }
     }
 
     /** Ends the rehearsal if the fleet has grown from one node, and returns the outcome. */
@@ -335,31 +360,8 @@ public final class MoveCommand implements Callable<Integer> {
         printText(() -> text.printPlan(plan, before.topology(), after.topology()));
     }
 
-    private boolean confirm(Preflight preflight, Throttle throttle) {
-        knownBigKeys = preflight.bigKeys();
-        plannedKeys = preflight.keys();
-        jsonReport.add(preflight);
-        if (!onlyDatabasesChange) {
-            printText(() -> text.printEstimate(preflight, throttle, replicated));
-        }
-        printText(() -> text.printFindings(preflight));
-        if (!(force && yes)) {
-            printText(() -> unshardAdvice.lines().forEach(terminal::println));
-        }
-        if (preflight.hasFinding(PreflightFinding.Level.REFUSED)
-                || (preflight.hasFinding(PreflightFinding.Level.RISK) && !force)) {
-            return false;
-        }
-        return yes
-                || (isInteractive()
-                        && terminal.confirm(onlyDatabasesChange ? "Change the databases now?" : "Move the keys now?"));
-    }
-
-    /**
-     * Returns whether the user can be prompted. Never true with {@code --json}, because the plan has not been shown.
-     */
-    private boolean isInteractive() {
-        return terminal.stdinIsTty() && !json;
+    private Confirmation confirmation() {
+        return new Confirmation(terminal, yes, json);
     }
 
     /**
@@ -387,32 +389,17 @@ public final class MoveCommand implements Callable<Integer> {
                 + MoveCommandLine.applyPlan(location, credentials, change);
     }
 
-    private int reportNotMoved(TopologyLocation location, Preflight preflight, String advice) {
-        boolean refused = preflight.hasFinding(PreflightFinding.Level.REFUSED);
-        printJson(location, refused ? "refused" : "declined");
-        if (refused) {
-            throw new CliException("a preflight check rejected this move ("
-                    + preflight.findings().get(0).name() + "): see docs/reference/findings.md; nothing was changed"
-                    + (preflight.findings().stream()
-                                    .anyMatch(finding -> finding.name().equals("no-answer"))
-                            ? advice
-                            : ""));
-        }
-        terminal.warn(
-                MoveText.notMovedMessage(preflight.hasFinding(PreflightFinding.Level.RISK) && !force, isInteractive()));
-        return ExitCodes.PROBLEM_FOUND;
-    }
-
     /**
      * Runs the mover and prints the result. Printing happens while the signal handler is still open, because after
      * Ctrl-C the JVM exits as soon as the handler is closed.
      */
     @SuppressWarnings("try") // the signal handler only needs to stay open
-    private int run(
+    private void run(
             TopologyLocation location, TopologySource source, MoveOptions options, Function<Mover, MoveOutcome> work) {
+        long plannedKeys = preflight == null ? 0 : preflight.keys();
         MoveProgress progress = replicated
                 ? MoveProgress.forReplicated(terminal)
-                : new MoveProgress(terminal, knownBigKeys, plannedKeys);
+                : new MoveProgress(terminal, preflight == null ? List.of() : preflight.bigKeys(), plannedKeys);
         try (MoveReporter reporter = new MoveReporter(
                         progressTopologies.stream()
                                 .flatMap(topology -> MoveReporter.reportingNodes(topology).stream())
@@ -431,15 +418,14 @@ public final class MoveCommand implements Callable<Integer> {
             printText(() -> text.printOutcome(
                     outcome, targetOptions.hasExplicitStore() ? location : null, credentials, before));
             text.printProblem(outcome, location, credentials);
-            if (outcome.originalsKept()) {
-                return ExitCodes.PROBLEM_FOUND;
-            }
-            return switch (outcome.status()) {
-                case MOVED -> ExitCodes.OK;
-                case CANCELLED -> targetOptions.isCancel() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
-                case OVERTAKEN -> ExitCodes.PROBLEM_FOUND;
-                case FAILED -> ExitCodes.ERROR;
-            };
+            exitCode = outcome.originalsKept()
+                    ? ExitCodes.PROBLEM_FOUND
+                    : switch (outcome.status()) {
+                        case MOVED -> ExitCodes.OK;
+                        case CANCELLED -> targetOptions.isCancel() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
+                        case OVERTAKEN -> ExitCodes.PROBLEM_FOUND;
+                        case FAILED -> ExitCodes.ERROR;
+                    };
         }
     }
 

@@ -2,15 +2,19 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.Confirmation;
 import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.plan.ChangePlan;
+import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.mover.change.Review;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
@@ -24,6 +28,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -132,14 +137,17 @@ final class MoveText {
         terminal.println();
     }
 
-    /**
-     * Returns the message for a plan that was not confirmed. {@code interactive} is true if the user could be prompted.
-     */
-    static String notMovedMessage(boolean risky, boolean interactive) {
-        String remedy = risky
+    /** Explains why a move has not started. Throws for a refusal, whose message ends with {@code advice}. */
+    void reportNotMoved(
+            Review.Verdict verdict, List<PreflightFinding> findings, Confirmation confirmation, String advice) {
+        if (verdict == Review.Verdict.REFUSED) {
+            throw new CliException("a preflight check rejected this move ("
+                    + findings.get(0).name() + "): see docs/reference/findings.md; nothing was changed" + advice);
+        }
+        String remedy = verdict == Review.Verdict.NEEDS_FORCE
                 ? ": resolve the risks, or add --force to accept them"
-                : interactive ? "" : ": add --yes to accept this plan";
-        return "not moved" + remedy + "; nothing was changed";
+                : confirmation.isInteractive() ? "" : ": add --yes to accept this plan";
+        terminal.warn("not moved" + remedy + "; nothing was changed");
     }
 
     static String levelName(PreflightFinding finding) {
@@ -253,7 +261,7 @@ final class MoveText {
                 terminal.println(
                         "The cluster serves all keys. Stop the old servers once you have checked it. Do not flush them: their fences keep outdated routers out.");
             } else if (outcome.problem() == null) {
-                terminal.println("To undo: "
+                terminal.println(undoLabel(before, after)
                         + MoveCommandLine.of(
                                 location,
                                 credentials,
@@ -266,6 +274,20 @@ final class MoveText {
             terminal.println(Styled.bold("The move was cancelled."), " The old owners serve all keys. " + deleted);
             printDatabasesUndo.accept(RESTORE_DATABASES);
         }
+    }
+
+    /** Says so if the reverse move needs a server that was already down before this one. */
+    private static String undoLabel(Revision before, Topology after) {
+        List<String> dead = before.replication().stream()
+                .flatMap(replication -> replication.notInSync().stream())
+                .flatMap(member -> before.topology().node(member.id()).stream())
+                .filter(node ->
+                        after.nodes().stream().noneMatch(other -> Objects.equals(other.address(), node.address())))
+                .map(AsyncNodeClient::describe)
+                .toList();
+        return dead.isEmpty()
+                ? "To undo: "
+                : "To undo, first start a server for " + Formatting.list(dead, 3) + ", and then run: ";
     }
 
     /** Prints any problem to standard error, so that it also appears with {@code --json}. */

@@ -1,7 +1,7 @@
 package dev.clockwise.cli.move;
 
 import dev.clockwise.ShardPrefix;
-import dev.clockwise.cli.plan.TopologyPublisher;
+import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.topology.document.ShardingFormat;
 import dev.clockwise.topology.text.Formatting;
 import java.util.List;
@@ -21,8 +21,8 @@ record UnshardAdvice(List<ShardPrefix> prefixes, @Nullable String command) {
         return new UnshardAdvice(
                 prefixes,
                 acceptsOptions
-                        ? TopologyPublisher.commandLineForHistory(spec) + " " + ShardingFormat.unshardOptions(prefixes)
-                                + (TopologyPublisher.hasSecrets(spec)
+                        ? RecordedCommand.of(spec) + " " + ShardingFormat.unshardOptions(prefixes)
+                                + (RecordedCommand.hasSecrets(spec)
                                         ? "  # add the credentials and parameters of the URIs"
                                         : "")
                         : null);

@@ -1,7 +1,6 @@
 package dev.clockwise.cli.options;
 
 import dev.clockwise.Placement;
-import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.document.KeyShares;
 import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
@@ -18,32 +17,38 @@ import java.util.stream.Collectors;
 /** Formats the replication section of a topology document as text and JSON, consistently for all subcommands. */
 public final class ReplicationStatus {
 
-    public static final String MISMATCH_MESSAGE =
-            "the replication section does not match the topology's nodes, weights, zones or replicas, so"
-                    + " routers reject this document";
-
-    public static final String MISMATCH_REMEDY = "undo the edit, and make the change with clockwise move";
-
     private ReplicationStatus() {}
-
-    /** Fails if the replication section does not match the topology. */
-    public static void requireConsistent(Revision revision) {
-        if (!revision.replicationFits()) {
-            throw new CliException(MISMATCH_MESSAGE + ": " + MISMATCH_REMEDY + "; nothing was changed");
-        }
-    }
 
     /** Returns a summary of the replication factor and the number of in-sync nodes. */
     public static String summary(Revision revision) {
         return revision.replication()
                 .map(replication -> replication.replicas() == 1
                         ? "Replication is being enabled by the move in progress."
-                        : "Each key is stored on " + Formatting.plural(replication.tolerated() + 1L, "node")
+                        : describeCopies(revision, replication)
                                 + ". In sync: "
                                 + (replication.members().size()
                                         - replication.notInSync().size()) + " of "
                                 + Formatting.plural(replication.members().size(), "node") + ", as last published.")
                 .orElse("Each key is stored on 1 node, without replication.");
+    }
+
+    private static String describeCopies(Revision revision, Replication replication) {
+        int assigned = replication.tolerated() + 1;
+        Set<String> notInSync = replication.notInSync().stream().map(Member::id).collect(Collectors.toSet());
+        long fewest = notInSync.isEmpty() || !revision.replicationFits()
+                ? assigned
+                : KeyShares.byList(Placement.of(revision.topology()), replication.replicas()).keySet().stream()
+                        .mapToLong(ids -> ids.stream()
+                                .filter(id -> !notInSync.contains(id))
+                                .count())
+                        .min()
+                        .orElse(0);
+        return fewest == assigned
+                ? "Each key is stored on " + Formatting.plural(assigned, "node")
+                : "Each key is assigned to " + Formatting.plural(assigned, "node") + ", but some have "
+                        + (fewest == 0
+                                ? "no live copy"
+                                : "only " + Formatting.plural(fewest, "live copy", "live copies"));
     }
 
     /**

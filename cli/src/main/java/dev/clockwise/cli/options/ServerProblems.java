@@ -2,7 +2,6 @@ package dev.clockwise.cli.options;
 
 import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.store.StoreBehindException;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +27,6 @@ public final class ServerProblems {
         // A failover may have been published since the command read the store.
         return seen.findAhead(store.toString(), revision)
                 .filter(cause -> store.readHistory().stream().allMatch(entry -> entry.version() < seen.newest()))
-                .map(StoreBehindException::getMessage);
+                .map(cause -> cause.problem() + "; nothing was changed. " + cause.advice());
     }
 }

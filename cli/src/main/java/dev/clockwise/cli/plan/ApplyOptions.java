@@ -4,12 +4,15 @@ import dev.clockwise.Node;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
+import dev.clockwise.mover.change.Change;
+import dev.clockwise.mover.change.ChangePipeline;
+import dev.clockwise.mover.change.Review;
+import dev.clockwise.mover.change.ServerAccess;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -25,9 +28,19 @@ final class ApplyOptions {
 
     @Option(
             names = "--force",
-            description = "Apply even if keys move between unchanged nodes, an address is missing or invalid,"
-                    + " a server cannot be checked, or a move is in progress.")
+            description =
+                    "Apply even if keys become unreachable or move between unchanged nodes, an address is missing or invalid,"
+                            + " a server cannot be checked, a move is in progress, or a router runs another release.")
     private boolean force;
+
+    /** The change to apply. {@code commandLine} is recorded in the history. */
+    record Request(
+            TopologyLocation location,
+            Revision before,
+            NamedTopology after,
+            ServerAccess access,
+            String commandLine,
+            Change.Commands commands) {}
 
     boolean isGiven() {
         return apply;
@@ -38,7 +51,7 @@ final class ApplyOptions {
      *
      * @param location the location of the current topology; null for {@code --nodes}
      */
-    void validate(@Nullable TopologyLocation location, Revision before, NamedTopology after) {
+    void validate(@Nullable TopologyLocation location, NamedTopology after) {
         if (!apply) {
             if (force) {
                 throw error("--force requires --apply");
@@ -57,41 +70,30 @@ final class ApplyOptions {
         if (after.topology().nodes().stream().noneMatch(Node::isActive)) {
             throw error("--apply would leave no node with a weight above 0: keep or add at least one");
         }
-        AddressValidator.requireEmbeddedOnlyInFile(location, after.topology());
-        AddressValidator.requireSameBackend(before.topology(), after.topology(), force);
-        TopologyPublisher.requireNoActiveMove(before, force);
+        TopologyPublisher.requireEmbeddedOnlyInFile(location, after.topology());
         TopologyPublisher.requireNoMoveIn(after);
-        if (before.replication().isPresent()) {
-            TopologyPublisher.requireValidReplication(before.then(after.topology()));
-        }
     }
 
-    /** Returns whether to apply the plan. A plan with a warning requires {@code --force}. */
-    boolean shouldApply(PlanReport report) {
-        return apply && (force || report.warning() == null);
-    }
-
-    /** Publishes the new topology and reports the result to {@code messages}. */
-    void apply(
-            AskOption askOption,
-            TopologyLocation location,
-            Revision before,
-            Revision after,
-            String command,
-            Consumer<String> messages) {
-        try (TopologySource source = TopologySource.open(location.withSecrets())) {
-            TopologyPublisher publisher = new TopologyPublisher(location, source, askOption.credentials());
-            Revision next = TopologyPublisher.nextRevision(before, after.topology());
-            List<String> unchecked = new ArrayList<>();
-            askOption.readSeenVersions(next, unchecked::add).requireNotAhead(source);
-            publisher.requireNextVersion(before, after, "the second document");
-            if (!force) {
-                AddressValidator.rejectNewInvalidAddresses(before.topology(), after.topology());
-                askOption.requireServersKept(before, next, messages);
-            }
-            askOption.requireServable(location, before.topology(), after.topology(), force, messages);
-            unchecked.forEach(problem -> messages.accept("note: " + problem));
-            publisher.publish(before, next, command, messages);
+    /** Publishes the new topology unless its plan has a warning that is not forced, and returns whether it did. */
+    boolean apply(Request request, @Nullable String warning, Consumer<String> warnings, Consumer<String> messages) {
+        Revision before = request.before();
+        try (TopologySource source = TopologySource.open(request.location().withSecrets())) {
+            TopologyPublisher publisher = new TopologyPublisher(request.location(), source);
+            publisher.requireNextVersion(before, request.after().revision(), "the second document");
+            Revision next =
+                    TopologyPublisher.nextRevision(before, request.after().topology());
+            Change change = new Change(
+                    Change.Kind.APPLY,
+                    source.name(),
+                    Optional.of(source),
+                    before,
+                    next,
+                    new Change.Document(request.after().name(), request.after().revision()),
+                    request.commands());
+            Review review = Review.of(() -> ChangePlan.toFindings(warning), () -> Review.Consent.GIVEN_IN_ADVANCE);
+            return new ChangePipeline(request.access(), force, warnings, messages)
+                            .run(change, review, () -> publisher.publish(before, next, request.commandLine(), messages))
+                    == Review.Verdict.APPROVED;
         }
     }
 

@@ -10,6 +10,7 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.difference.TrialKeys;
 import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.topology.json.Json;
 import dev.clockwise.topology.text.Formatting;
@@ -75,7 +76,8 @@ public final class ChangePlan {
         });
     }
 
-    private static Movement computeMovement(Placement before, Placement after) {
+    /** Computes the movement analytically if possible, and otherwise from trial keys. */
+    static Movement computeMovement(Placement before, Placement after) {
         if (Movement.bestMethod(before, after) != Method.COUNTED) {
             return Movement.of(before, after);
         }
@@ -90,6 +92,13 @@ public final class ChangePlan {
     /** Returns a warning about the change, or null if there is none. */
     public @Nullable String warning() {
         return report.warning();
+    }
+
+    /** Returns the warning of a plan, if any, as a risk that {@code --force} accepts. */
+    public static List<PreflightFinding> toFindings(@Nullable String warning) {
+        return warning == null
+                ? List.of()
+                : List.of(new PreflightFinding(PreflightFinding.Level.RISK, "plan", warning));
     }
 
     /** Returns the part of the {@link #warning} that concerns copies, or null if there is none. */

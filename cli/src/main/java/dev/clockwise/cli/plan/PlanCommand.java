@@ -12,7 +12,10 @@ import dev.clockwise.cli.load.LoadForecast;
 import dev.clockwise.cli.load.LoadOptions;
 import dev.clockwise.cli.options.ClusterOptions;
 import dev.clockwise.cli.options.CopiesOption;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
@@ -81,6 +84,7 @@ public final class PlanCommand extends ReportCommand {
     private @Nullable List<SlotTransfer> slotTransfers;
 
     private boolean refersToCluster;
+    private boolean applied;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -160,11 +164,11 @@ public final class PlanCommand extends ReportCommand {
         if (isCluster() && before.topology().rule().equals(after.topology().rule())) {
             slotTransfers = SlotTransfer.between(before.topology(), after.topology());
         }
-        applyOptions.validate(currentLocation(), before.revision(), after);
+        applyOptions.validate(currentLocation(), after);
         try {
             PlanReport report = planAndWrite(before, after);
             print(report);
-            AskOption.report(report.staleValues(), applyOptions.shouldApply(report), terminal);
+            AskOption.report(report.staleValues(), applied, terminal);
             suggestMove(before.revision(), after.topology(), report);
             return finish(report);
         } catch (CliException e) {
@@ -248,21 +252,32 @@ public final class PlanCommand extends ReportCommand {
             PlanReport report = BusyIndicator.run(
                     terminal, "computing shares", () -> analysis.report(before, after, reportedFactors, staleValues));
             writeOutputs(files, report, movement, after.revision());
-            if (applyOptions.shouldApply(report)) {
-                applyOptions.apply(
-                        askOption,
-                        Objects.requireNonNull(currentLocation()),
-                        before.revision(),
-                        after.revision(),
-                        TopologyPublisher.commandLineForHistory(spec),
-                        resultMessages::add);
-            }
+            applied = applyOptions.isGiven()
+                    && applyOptions.apply(
+                            toRequest(before, after), report.warning(), terminal::warn, resultMessages::add);
             files.commit();
             recordWritten(movedKeysFile, Formatting.plural(counts == null ? 0 : counts.written(), "moved key"));
             recordWritten(htmlFile, "the page");
             recordWritten(saveFile, "topology version " + after.revision().version());
             return report;
         }
+    }
+
+    private ApplyOptions.Request toRequest(NamedTopology before, NamedTopology after) {
+        TopologyLocation location = Objects.requireNonNull(currentLocation());
+        NodeCredentialOptions credentials = askOption.credentials();
+        return new ApplyOptions.Request(
+                location,
+                before.revision(),
+                after,
+                askOption.access(),
+                RecordedCommand.of(spec),
+                MoveCommandLine.commands(
+                        location,
+                        credentials,
+                        () -> documents.isEmpty()
+                                ? MoveCommandLine.withChangeOf(spec, location, credentials)
+                                : MoveCommandLine.toDocument(location, credentials, documents.get(1))));
     }
 
     private void recordWritten(@Nullable Path file, String description) {
@@ -301,7 +316,7 @@ public final class PlanCommand extends ReportCommand {
             return ExitCodes.OK;
         }
         terminal.warn(report.warning());
-        if (applyOptions.shouldApply(report)) {
+        if (applied) {
             return ExitCodes.OK;
         }
         if (applyOptions.isGiven()) {
@@ -405,7 +420,10 @@ public final class PlanCommand extends ReportCommand {
     }
 
     /** Computes the movement analytically if possible, and otherwise from the user's keys. */
-    private static Movement computeMovement(Placement before, Placement after, @Nullable MovedKeyCounts counts) {
+    private Movement computeMovement(Placement before, Placement after, @Nullable MovedKeyCounts counts) {
+        if (counts == null && applyOptions.isGiven()) {
+            return ChangePlan.computeMovement(before, after); // removing a dead server must not wait for a key list
+        }
         if (counts != null && Movement.bestMethod(before, after) == Method.COUNTED) {
             return counts.movement();
         }

@@ -1,16 +1,13 @@
 package dev.clockwise.cli.plan;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.files.CommentBackup;
-import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
-import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
-import dev.clockwise.mover.move.MoveOptions;
-import dev.clockwise.mover.move.MovePlan;
-import dev.clockwise.mover.move.RunningCleanup;
+import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.VersionConflictException;
@@ -21,66 +18,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import picocli.CommandLine.Model.CommandSpec;
 
-/** Publishes a topology using compare-and-set. On a conflict, the error describes the concurrent changes. */
+/** Writes an approved topology to its store using compare-and-set. On a conflict, the error describes the concurrent changes. */
 public final class TopologyPublisher {
 
     private static final int MAX_LISTED_CHANGES = 5;
 
-    /** Matches {@code ID=PASSWORD@HOST}, an address with credentials but no scheme. */
-    private static final Pattern CREDENTIALS_WITHOUT_SCHEME =
-            Pattern.compile("(?s)^((?:--address=|--replace=)?[^-=][^=]*=).*@");
-
     private final TopologyLocation location;
-    private final NodeCredentialOptions credentials;
     private final TopologySource source;
 
     /** Creates a publisher. The caller remains responsible for closing the source. */
-    public TopologyPublisher(TopologyLocation location, TopologySource source, NodeCredentialOptions credentials) {
-        this.credentials = credentials;
+    public TopologyPublisher(TopologyLocation location, TopologySource source) {
         this.location = location;
         this.source = source;
-    }
-
-    /** Returns the current command line, without credentials, for the topology history. */
-    public static String commandLineForHistory(CommandSpec spec) {
-        return withoutSecrets(originalArguments(spec)).stream()
-                .map(Formatting::shellQuote)
-                .collect(Collectors.joining(" ", "clockwise ", ""));
-    }
-
-    /** Returns whether {@link #commandLineForHistory} omits credentials or parameters. */
-    public static boolean hasSecrets(CommandSpec spec) {
-        return !withoutSecrets(originalArguments(spec)).equals(originalArguments(spec));
-    }
-
-    private static List<String> originalArguments(CommandSpec spec) {
-        return spec.root().commandLine().getParseResult().originalArgs();
-    }
-
-    /** Redacts the arguments, except for shard prefixes, which can look like URIs. */
-    private static List<String> withoutSecrets(List<String> arguments) {
-        List<String> redacted = new ArrayList<>();
-        String previous = "";
-        for (String argument : arguments) {
-            boolean isPrefix = previous.matches("--(un)?shard") || argument.matches("(?s)--(un)?shard=.*");
-            redacted.add(
-                    isPrefix
-                            ? argument
-                            : CREDENTIALS_WITHOUT_SCHEME
-                                    .matcher(TopologyLocation.withoutSecrets(argument))
-                                    .replaceFirst("$1"));
-            previous = argument;
-        }
-        return redacted;
     }
 
     /** Returns the next revision with the target topology, or the current revision if nothing changes. */
@@ -92,25 +45,14 @@ public final class TopologyPublisher {
         return current.state() == Revision.State.PLAIN && target.equalsIgnoringEpoch(current.topology());
     }
 
-    /** Fails if a move is in progress, unless {@code force} is set, because publishing would cancel the move. */
-    public static void requireNoActiveMove(Revision current, boolean force) {
-        if (!force && current.state() != Revision.State.PLAIN) {
-            throw new CliException("a move is in progress (version " + current.version() + " has state \""
-                    + current.state().word()
-                    + "\"): wait for it to finish, run clockwise move --cancel, or add --force to cancel it;"
-                    + " nothing was written");
-        }
-    }
-
-    /** Fails if routers would reject the replicated revision. Only a move may change which nodes store a key. */
-    public static void requireValidReplication(Revision next) {
-        try {
-            next.requireReplicationFits();
-        } catch (IllegalArgumentException e) {
-            throw new CliException(e.getMessage() + "; nothing was written", e);
-        }
-        if (next.replication().isPresent()) {
-            AddressValidator.requireDistinct(next.topology());
+    /** Rejects the address {@code embedded} in ZooKeeper and etcd, because routers support it only in files. */
+    public static void requireEmbeddedOnlyInFile(TopologyLocation store, Topology topology) {
+        for (Node node : topology.nodes()) {
+            if (store.file() == null && NodeAddress.EMBEDDED.equals(node.address())) {
+                throw new CliException("the address \"embedded\" is supported only in a topology file, not in " + store
+                        + ": set the address of node " + node.quotedId()
+                        + " to redis://HOST:PORT; nothing was written");
+            }
         }
     }
 
@@ -143,20 +85,6 @@ public final class TopologyPublisher {
             messages.accept("nothing to apply: " + location + " stays at version " + before.version());
             return;
         }
-        RunningCleanup.find(next.topology(), source, credentials::applyTo).ifPresent(cleanup -> {
-            throw new CliException(
-                    "a move is still deleting keys (process " + cleanup.process() + ", connected to node "
-                            + cleanup.node().quotedId() + " from " + cleanup.address()
-                            + ") and could delete new writes: stop it with Ctrl-C, or wait for it to finish; nothing was written");
-        });
-        if (next.topology().databases() != before.topology().databases()
-                && MovePlan.findUnfinished(
-                                source, MoveOptions.of(command).withNodeOptions(credentials::applyTo), last -> true)
-                        .isPresent()) {
-            throw new CliException(
-                    "nothing was written, because the last move has not deleted its originals: first run "
-                            + MoveCommandLine.of(location, credentials, "--cancel"));
-        }
         Runnable write = () -> {
             propose(before.version(), next, command);
             messages.accept(appliedMessage(location, next));
@@ -173,7 +101,7 @@ public final class TopologyPublisher {
         return "applied: " + location + " is now at version " + revision.version();
     }
 
-    /** Publishes a revision without the checks of {@link #publish}. */
+    /** Publishes a revision over a version, whatever its content. */
     public void propose(long expectedVersion, Revision next, String command) {
         try {
             source.propose(expectedVersion, next, command).toCompletableFuture().join();

@@ -1,30 +1,32 @@
 package dev.clockwise.cli.recover;
 
-import dev.clockwise.Node;
 import dev.clockwise.cli.move.MoveProgress;
+import dev.clockwise.cli.options.Confirmation;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NodeCredentialOptions;
-import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
-import dev.clockwise.cli.plan.AskOption;
 import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ShutdownSignal;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.inspect.AddressChangeCheck;
-import dev.clockwise.inspect.SeenVersions;
-import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.mover.change.Change;
+import dev.clockwise.mover.change.ChangePipeline;
+import dev.clockwise.mover.change.Review;
+import dev.clockwise.mover.change.ServerAccess;
 import dev.clockwise.mover.move.MoveOptions;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.RecoveryLoss;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.json.Json;
-import dev.clockwise.topology.text.Formatting;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -55,10 +57,10 @@ import picocli.CommandLine.Spec;
         })
 public final class RecoverCommand implements Callable<Integer> {
 
-    private static final int MAX_LISTED_NODES = 3;
-
     private final Terminal terminal;
     private final RecoverText text;
+    private @Nullable RecoveryLoss assessedLoss;
+    private int exitCode = ExitCodes.PROBLEM_FOUND;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -90,8 +92,7 @@ public final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         store = store.orLocalDefault(terminal);
-        MoveOptions options =
-                MoveOptions.of(TopologyPublisher.commandLineForHistory(spec)).withNodeOptions(credentials::applyTo);
+        MoveOptions options = MoveOptions.of(RecordedCommand.of(spec)).withNodeOptions(credentials::applyTo);
         try (TopologySource source =
                 BusyIndicator.run(terminal, "reading the topology", () -> TopologySource.open(store.withSecrets()))) {
             Revision current = source.current();
@@ -99,64 +100,43 @@ public final class RecoverCommand implements Callable<Integer> {
                 throw new CliException("a Redis Cluster manages its own replicas, so there is nothing to recover:"
                         + " see docs/reference/redis-cluster.md#repairs");
             }
-            SeenVersions.read(current, credentials::applyTo)
-                    .ignoringRoutersIf(force)
-                    .requireNotAhead(source);
-            ReplicationStatus.requireConsistent(current);
-            checkFormerAddresses(source);
-            RecoveryLoss loss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
-            printText(() -> text.printLoss(store, current, loss));
-            if (loss.isFullyInSync()) {
-                printJson("in-sync", loss, null);
-                return ExitCodes.OK;
-            }
-            if (loss.onlyCopies() > 0 && !force) {
-                printJson("declined", loss, null);
-                terminal.warn(
-                        "not recovered: back up the data files, and add --force to give up the keys that would be lost; nothing was changed");
-                return ExitCodes.PROBLEM_FOUND;
-            }
-            // Do not prompt with --json, because the loss report has not been shown.
-            boolean interactive = terminal.stdinIsTty() && !json;
-            if (!yes
-                    && !(interactive
-                            && terminal.confirm(
-                                    loss.losesData()
+            Change change = Change.of(
+                    Change.Kind.RECOVER, source, current, current, MoveCommandLine.commands(store, credentials));
+            Confirmation confirmation = new Confirmation(terminal, yes, json);
+            // The mover itself fails if the loss has grown during the prompt.
+            Review review = Review.of(
+                    () -> showLoss(source, current, options),
+                    () -> loss().isFullyInSync()
+                            ? Review.Consent.GIVEN_IN_ADVANCE
+                            : confirmation.ask(
+                                    loss().losesData()
                                             ? "Accept this loss, and recover now?"
-                                            : "Resync these nodes now?"))) {
-                printJson("declined", loss, null);
-                terminal.warn(
-                        "not recovered" + (interactive ? "" : ": add --yes to confirm") + "; nothing was changed");
-                return ExitCodes.PROBLEM_FOUND;
+                                            : "Resync these nodes now?"));
+            ServerAccess access = new ServerAccess(ServerAccess.Scope.ALL, credentials::applyTo);
+            Review.Verdict verdict = new ChangePipeline(access, force, terminal::warn, terminal::printErr)
+                    .run(change, review, () -> exitCode = recover(source, options, loss()));
+            if (verdict != Review.Verdict.APPROVED) {
+                printJson("declined", loss(), null);
+                String remedy = verdict == Review.Verdict.NEEDS_FORCE
+                        ? ": back up the data files, and add --force to give up the keys that would be lost"
+                        : confirmation.isInteractive() ? "" : ": add --yes to confirm";
+                terminal.warn("not recovered" + remedy + "; nothing was changed");
             }
-            store.files().forEach(TopologyPublisher::requireWritable);
-            return recover(source, options, loss);
+            return exitCode;
         }
     }
 
-    private void checkFormerAddresses(TopologySource source) {
-        AddressChangeCheck.LeftBehind found =
-                AddressChangeCheck.findLeftBehind(source, AskOption::isReachable, credentials::applyTo);
-        requireNone(
-                found.running(),
-                "in-sync data is still at the former address of ",
-                "restore those addresses with clockwise plan --address --apply, which loses nothing");
-        requireNone(
-                found.unreadable(),
-                "in-sync data may still be at the former address of ",
-                "a server there accepts connections but cannot be read, so check its state and credentials without restarting it");
+    /** Prints the report, and returns a risk if the recovery would delete keys that have no other copy. */
+    private List<PreflightFinding> showLoss(TopologySource source, Revision current, MoveOptions options) {
+        assessedLoss = BusyIndicator.run(terminal, "querying the nodes", () -> assessLoss(source, options));
+        printText(() -> text.printLoss(store, current, loss()));
+        return loss().isFullyInSync() || loss().onlyCopies() == 0
+                ? List.of()
+                : List.of(new PreflightFinding(PreflightFinding.Level.RISK, "only-copies", "keys would be lost"));
     }
 
-    private void requireNone(List<Node> nodes, String prefix, String remedy) {
-        if (nodes.isEmpty()) {
-            return;
-        }
-        String problem = prefix
-                + Formatting.list(nodes.stream().map(AsyncNodeClient::describe).toList(), MAX_LISTED_NODES);
-        if (!force) {
-            throw new CliException(problem + ": " + remedy + ", or add --force; nothing was changed");
-        }
-        terminal.warn("warning: " + problem);
+    private RecoveryLoss loss() {
+        return Objects.requireNonNull(assessedLoss);
     }
 
     private RecoveryLoss assessLoss(TopologySource source, MoveOptions options) {
@@ -172,6 +152,11 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @SuppressWarnings("try") // the signal handler only needs to stay open
     private int recover(TopologySource source, MoveOptions options, RecoveryLoss loss) {
+        if (loss.isFullyInSync()) {
+            printJson("in-sync", loss, null);
+            return ExitCodes.OK;
+        }
+        store.files().forEach(TopologyPublisher::requireWritable);
         MoveProgress progress = MoveProgress.forReplicated(terminal);
         try (Mover mover = Mover.open(source, options.withListener(progress));
                 ShutdownSignal signal = new ShutdownSignal(mover::stop)) {

@@ -1,8 +1,11 @@
 package dev.clockwise.cli.topology;
 
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.change.Review;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -13,7 +16,7 @@ import picocli.CommandLine.Parameters;
             "Publish a topology document as the next version.",
             "Unless the store is empty, the document must have the next version number, so that it"
                     + " cannot undo a change you have not seen. Both show --save and plan --save set that number;"
-                    + " for other documents, use --over. A store that is behind the servers accepts only the routers' latest topology. Keys are not migrated; use clockwise move for that."
+                    + " for other documents, use --over. A store that is behind the servers accepts only the routers' latest topology. Keys are not migrated, so a change that would hide keys is stopped: use clockwise move for that."
         },
         footer = {
             "  clockwise topology apply -t zk://zk-1/cache next.yaml",
@@ -39,7 +42,12 @@ final class ApplyCommand extends ChangeCommand {
     }
 
     @Override
-    boolean confirm() {
-        return true;
+    Review.Consent confirm() {
+        return Review.Consent.GIVEN_IN_ADVANCE;
+    }
+
+    @Override
+    String equivalentMove(StoredVersions versions, NamedTopology target, NodeCredentialOptions credentials) {
+        return MoveCommandLine.toDocument(store, credentials, document);
     }
 }

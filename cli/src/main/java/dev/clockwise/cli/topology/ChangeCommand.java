@@ -1,9 +1,11 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeCredentialOptions;
+import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.TopologyOptions;
-import dev.clockwise.cli.plan.AddressValidator;
 import dev.clockwise.cli.plan.AskOption;
 import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.plan.TopologyPublisher;
@@ -11,16 +13,18 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.inspect.SeenVersions;
+import dev.clockwise.mover.change.Change;
+import dev.clockwise.mover.change.ChangePipeline;
+import dev.clockwise.mover.change.Review;
+import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.topology.TopologySource;
-import dev.clockwise.topology.document.Member;
 import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.store.StoreBehindException;
-import dev.clockwise.topology.text.Runbook;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,6 +35,8 @@ import picocli.CommandLine.Spec;
 abstract class ChangeCommand extends StoreCommand {
 
     private final List<String> notes = new ArrayList<>();
+    private @Nullable ChangePlan plan;
+    private @Nullable Long publishedVersion;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -43,8 +49,9 @@ abstract class ChangeCommand extends StoreCommand {
 
     @Option(
             names = "--force",
-            description = "Continue even if keys move between unchanged nodes, an address is missing or"
-                    + " invalid, a server cannot be checked, a move is in progress, or the stored document is corrupt.")
+            description =
+                    "Continue even if keys become unreachable or move between unchanged nodes, an address is missing or"
+                            + " invalid, a server cannot be checked, a move is in progress, a router runs another release, or the stored document is corrupt.")
     private boolean force;
 
     @Mixin
@@ -63,94 +70,102 @@ abstract class ChangeCommand extends StoreCommand {
      */
     abstract boolean isDraft();
 
-    /** Returns whether to proceed. Called after the plan has been shown. */
-    abstract boolean confirm();
+    /** Asks whether to proceed. Called after the plan has been shown. */
+    abstract Review.Consent confirm();
+
+    /** Returns the command that makes the same change with its keys. */
+    abstract String equivalentMove(StoredVersions versions, NamedTopology target, NodeCredentialOptions credentials);
 
     @Override
     int run(StoredVersions versions) {
         NamedTopology target = target(versions);
         TopologyOptions.requireActiveNode(target.topology());
-        AddressValidator.requireEmbeddedOnlyInFile(store, target.topology());
-        SeenVersions seen =
-                askOption.readSeenVersions(target.revision(), problem -> onNoAnswer(versions, target, problem));
-        ChangeReport report =
-                StoreRestorer.isBehind(versions, seen) ? restore(versions, target, seen) : change(versions, target);
+        TopologyPublisher.requireEmbeddedOnlyInFile(store, target.topology());
+        ChangePipeline pipeline = new ChangePipeline(askOption.access(), force, terminal::warn, notes::add);
+        Change restore = describe(Change.Kind.RESTORE, versions, target, target.revision());
+        Review.Verdict verdict;
+        if (pipeline.isStoreBehind(restore)) {
+            // No plan is shown, because such a store does not describe where the keys are.
+            verdict = pipeline.run(restore, Review.NONE, () -> restore(versions, target.revision()));
+        } else {
+            if (isDraft()) {
+                TopologyPublisher.requireNoMoveIn(target);
+            }
+            verdict = versions.loadError() != null && expectedVersion == null
+                    ? create(pipeline, versions, target)
+                    : replace(pipeline, versions, target);
+        }
+        if (verdict == Review.Verdict.NEEDS_FORCE) {
+            terminal.warn("not applied because of this warning: add --force to accept it; " + store + " is unchanged");
+        }
+        ChangeReport report = new ChangeReport(plan, publishedVersion, publishedVersion == null ? List.of() : notes);
         try {
             print(report);
         } catch (CliException e) {
             report.notes().forEach(terminal::printErr); // report what was published before the failure
             throw e;
         }
-        return report.version() == null ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
+        return verdict == Review.Verdict.APPROVED ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }
 
-    /** Refuses the two changes that are likely mistakes if no server of the target answers. */
-    private void onNoAnswer(StoredVersions versions, NamedTopology target, String problem) {
-        if (!force && expectedVersion != null && target.revision().version() - 1 > expectedVersion) {
-            throw new CliException("skipping versions could undo a change, and " + problem
-                    + ": check the network and the nodes' credentials, see " + Runbook.RESTORE_STORE
-                    + ", or add --force; nothing was written");
-        }
-        if (!force
-                && versions.loadError() != null
-                && versions.lastRecorded()
-                        .filter(last -> !askOption
-                                .readSeenVersions(last, unused -> {})
-                                .servers()
-                                .isEmpty())
-                        .isPresent()) {
-            throw new CliException("the servers answer at the addresses in the history, but not at those in "
-                    + target.name() + ": correct its addresses and passwords, or add --force; nothing was written");
-        }
-        notes.add("note: " + problem);
+    private Change describe(Change.Kind kind, StoredVersions versions, NamedTopology target, Revision next) {
+        Optional<TopologySource> source =
+                versions.loadError() == null ? Optional.of(versions.source()) : Optional.empty();
+        NodeCredentialOptions credentials = askOption.credentials();
+        return new Change(
+                kind,
+                store.toString(),
+                source,
+                source.map(TopologySource::current).or(versions::lastRecorded).orElse(Change.NOTHING),
+                next,
+                new Change.Document(target.name(), target.revision()),
+                MoveCommandLine.commands(store, credentials, () -> equivalentMove(versions, target, credentials)));
     }
 
-    private ChangeReport change(StoredVersions versions, NamedTopology target) {
-        if (isDraft()) {
-            TopologyPublisher.requireNoMoveIn(target);
+    /** Publishes the document unchanged. */
+    private void restore(StoredVersions versions, Revision document) {
+        if (versions.loadError() != null) {
+            printUnlessJson(() -> ShowReport.printTopology(document.topology(), terminal));
+            versions.create(document, RecordedCommand.of(spec), force, terminal::warn);
+        } else {
+            long replaced = Objects.requireNonNullElse(
+                    expectedVersion, versions.source().current().version());
+            new TopologyPublisher(store, versions.source()).propose(replaced, document, RecordedCommand.of(spec));
         }
-        return versions.loadError() != null && expectedVersion == null
-                ? create(versions, target)
-                : replace(versions.source(), target);
+        onPublished(document);
     }
 
-    private ChangeReport create(StoredVersions versions, NamedTopology target) {
+    private Review.Verdict create(ChangePipeline pipeline, StoredVersions versions, NamedTopology target) {
         Optional<Revision> lastRecorded = versions.lastRecorded();
-        Revision draft = Revision.of(target.revision().version(), target.topology())
-                .withReplication(newestReplicationState(lastRecorded, target.revision()));
-
-        TopologyPublisher.requireValidReplication(draft);
-        printUnlessJson(() -> {
-            terminal.println(
-                    Styled.bold(store.toString()),
-                    " has no topology. It will be initialized from ",
-                    Styled.bold(target.name()),
-                    ":");
-            ShowReport.printTopology(target.topology(), terminal);
-        });
-        // The routers are still serving the last valid version, so plan from that one.
-        ChangePlan plan = lastRecorded
-                .map(last -> showPlan(last, target.name(), last.then(target.topology())))
-                .orElse(null);
-        if (!(plan == null ? confirm() : reviewPlan(plan))) {
-            return new ChangeReport(plan, null, List.of());
-        }
-
-        askOption.requireServable(
-                store,
-                lastRecorded.map(Revision::topology).orElse(Topology.of()),
-                target.topology(),
-                force,
-                notes::add);
         // The epoch continues from the history, if any.
         Topology topology = lastRecorded
-                .map(last -> last.then(draft.topology()))
-                .orElse(draft)
-                .topology();
-        Revision first = versions.create(
-                draft.withTopology(topology), TopologyPublisher.commandLineForHistory(spec), force, terminal::warn);
-        notes.add(TopologyPublisher.appliedMessage(store, first));
-        return new ChangeReport(plan, first.version(), notes);
+                .map(last -> last.then(target.topology()).topology())
+                .orElse(target.topology());
+        Revision draft = Revision.of(target.revision().version(), topology)
+                .withReplication(newestReplicationState(lastRecorded, target.revision()));
+        Supplier<List<PreflightFinding>> show = () -> {
+            printUnlessJson(() -> {
+                terminal.println(
+                        Styled.bold(store.toString()),
+                        " has no topology. It will be initialized from ",
+                        Styled.bold(target.name()),
+                        ":");
+                ShowReport.printTopology(target.topology(), terminal);
+            });
+            // The routers are still serving the last valid version, so plan from that one.
+            return lastRecorded
+                    .map(last -> showPlan(last, target.name(), last.then(target.topology())))
+                    .orElse(List.of());
+        };
+        return pipeline.run(
+                describe(Change.Kind.CREATE, versions, target, draft),
+                Review.of(show, this::confirm),
+                () -> onPublished(versions.create(draft, RecordedCommand.of(spec), force, terminal::warn)));
+    }
+
+    private void onPublished(Revision revision) {
+        publishedVersion = revision.version();
+        notes.add(TopologyPublisher.appliedMessage(store, revision));
     }
 
     /**
@@ -165,38 +180,9 @@ abstract class ChangeCommand extends StoreCommand {
                 .replication();
     }
 
-    /**
-     * Fails if the target has newer replication state than the store. A store restored from a backup could wrongly mark
-     * nodes as in sync.
-     */
-    private void requireStoreNotBehind(Revision current, NamedTopology target) {
-        long newestSyncVersion = target.revision().replication().stream()
-                .flatMap(replication -> replication.members().stream())
-                .mapToLong(Member::since)
-                .max()
-                .orElse(0);
-        if (newestSyncVersion > current.version()) {
-            throw new CliException(
-                    target.name() + " has replication state from version " + newestSyncVersion + ", but " + store
-                            + " is only at version " + current.version()
-                            + "; nothing was written. " + StoreBehindException.EXPLANATION);
-        }
-    }
-
-    private ChangeReport restore(StoredVersions versions, NamedTopology target, SeenVersions seen) {
-        StoreRestorer restorer = new StoreRestorer(store, versions, askOption, force, terminal);
-        notes.addAll(restorer.restore(
-                target,
-                seen,
-                expectedVersion,
-                TopologyPublisher.commandLineForHistory(spec),
-                () -> printUnlessJson(() -> ShowReport.printTopology(target.topology(), terminal))));
-        return new ChangeReport(null, target.revision().version(), notes);
-    }
-
-    private ChangeReport replace(TopologySource source, NamedTopology target) {
-        Revision current = source.current();
-        TopologyPublisher publisher = new TopologyPublisher(store, source, askOption.credentials());
+    private Review.Verdict replace(ChangePipeline pipeline, StoredVersions versions, NamedTopology target) {
+        TopologyPublisher publisher = new TopologyPublisher(store, versions.source());
+        Revision current = versions.source().current();
         Revision next = nextRevision(current, target.revision());
         boolean hasChanges = !next.equals(current);
         if (expectedVersion == null && isDraft()) {
@@ -204,28 +190,20 @@ abstract class ChangeCommand extends StoreCommand {
         } else if (hasChanges && expectedVersion != null && expectedVersion != current.version()) {
             throw publisher.conflictError(expectedVersion);
         }
-        AddressValidator.requireSameBackend(current.topology(), target.topology(), force);
-        TopologyPublisher.requireNoActiveMove(current, force);
-        requireStoreNotBehind(current, target);
-        TopologyPublisher.requireValidReplication(next);
-        if (isDraft() && !force) {
-            AddressValidator.rejectNewInvalidAddresses(current.topology(), target.topology());
-        }
-        ChangePlan plan = showPlan(current, target.name(), next);
-        if (hasChanges && !reviewPlan(plan)) {
-            return new ChangeReport(plan, null, List.of());
-        }
-
-        askOption.requireServable(store, current.topology(), next.topology(), force, notes::add);
-        if (!force) {
-            askOption.requireServersKept(current, next, notes::add);
-        }
-        publisher.publish(current, next, TopologyPublisher.commandLineForHistory(spec), notes::add);
-        if (isDraft() && target.revision().version() > next.version()) {
-            notes.add("note: to raise the version number to "
-                    + target.revision().version() + " without changing the topology, add --over " + current.version());
-        }
-        return new ChangeReport(plan, next.version(), notes);
+        return pipeline.run(
+                describe(isDraft() ? Change.Kind.APPLY : Change.Kind.ROLLBACK, versions, target, next),
+                Review.of(
+                        () -> showPlan(current, target.name(), next),
+                        () -> hasChanges ? confirm() : Review.Consent.GIVEN_IN_ADVANCE),
+                () -> {
+                    publisher.publish(current, next, RecordedCommand.of(spec), notes::add);
+                    publishedVersion = next.version();
+                    if (isDraft() && target.revision().version() > next.version()) {
+                        notes.add("note: to raise the version number to "
+                                + target.revision().version() + " without changing the topology, add --over "
+                                + current.version());
+                    }
+                });
     }
 
     /**
@@ -241,24 +219,15 @@ abstract class ChangeCommand extends StoreCommand {
         return next.withVersion(target.version()).withTopology(target.topology().withEpoch(epoch));
     }
 
-    private ChangePlan showPlan(Revision before, String name, Revision after) {
-        ChangePlan plan = ChangePlan.of(
+    /** Prints the plan and its warning, and returns that warning as a finding. */
+    private List<PreflightFinding> showPlan(Revision before, String name, Revision after) {
+        ChangePlan shown = ChangePlan.of(
                 NamedTopology.byVersion(before), new NamedTopology(name, after), askOption::findStaleValues, terminal);
-        printUnlessJson(() -> plan.print(terminal));
-        return plan;
-    }
-
-    private boolean reviewPlan(ChangePlan plan) {
-        AskOption.report(plan.staleValues(), false, terminal);
-        String warning = plan.warning();
-        if (warning != null) {
-            terminal.warn(warning);
-            if (!force) {
-                terminal.warn(
-                        "not applied because of this warning: add --force to accept it; " + store + " is unchanged");
-                return false;
-            }
-        }
-        return confirm();
+        plan = shown;
+        printUnlessJson(() -> shown.print(terminal));
+        AskOption.report(shown.staleValues(), false, terminal);
+        List<PreflightFinding> findings = ChangePlan.toFindings(shown.warning());
+        findings.forEach(finding -> terminal.warn(finding.text()));
+        return findings;
     }
 }

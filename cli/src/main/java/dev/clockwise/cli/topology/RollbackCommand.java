@@ -1,9 +1,16 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.Topology;
+import dev.clockwise.cli.options.Confirmation;
+import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.mover.change.Review;
+import dev.clockwise.mover.history.MoveHistory;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.document.Revision;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -13,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "rollback",
         description = {
             "Republish an earlier topology as a new version.",
-            "Shows the plan and asks for confirmation. Keys are not migrated; to move them back, use"
+            "Shows the plan and asks for confirmation. Keys are not migrated, so a rollback that would hide keys is stopped: to move them back, use"
                     + " clockwise move --reverse."
         },
         footer = {
@@ -51,15 +58,26 @@ final class RollbackCommand extends ChangeCommand {
     }
 
     @Override
-    boolean confirm() {
-        // Do not prompt with --json, because the plan has not been shown.
-        if (yes
-                || (terminal.stdinIsTty()
-                        && !json
-                        && terminal.confirm("Roll back to the topology of version " + version + "?"))) {
-            return true;
+    Review.Consent confirm() {
+        Review.Consent consent =
+                new Confirmation(terminal, yes, json).ask("Roll back to the topology of version " + version + "?");
+        if (consent == Review.Consent.WITHHELD) {
+            terminal.warn("not applied: add --yes to accept this plan; " + store + " is unchanged");
         }
-        terminal.warn("not applied: add --yes to accept this plan; " + store + " is unchanged");
-        return false;
+        return consent;
+    }
+
+    @Override
+    String equivalentMove(StoredVersions versions, NamedTopology target, NodeCredentialOptions credentials) {
+        List<HistoryEntry> history = versions.history();
+        Topology current = history.get(history.size() - 1).revision().topology();
+        boolean undoesLastMove = new MoveHistory(history)
+                .lastCutover()
+                .filter(last -> last.after().equalsIgnoringEpoch(current)
+                        && last.reverseTopology().equalsIgnoringEpoch(target.topology()))
+                .isPresent();
+        return undoesLastMove
+                ? MoveCommandLine.of(store, credentials, "--reverse")
+                : MoveCommandLine.between(current, target.topology(), store, credentials);
     }
 }

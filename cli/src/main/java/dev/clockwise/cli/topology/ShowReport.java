@@ -46,8 +46,8 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
                 .forEach(member -> terminal.println(
                         "  ", Styled.warning(member.id() + " is " + ReplicationStatus.describe(member))));
         if (!revision.replicationFits()) {
-            terminal.println(Styled.warning(
-                    "warning: " + ReplicationStatus.MISMATCH_MESSAGE + ": " + ReplicationStatus.MISMATCH_REMEDY));
+            terminal.println(
+                    Styled.warning("warning: " + Replication.MISMATCH_MESSAGE + ": " + Replication.MISMATCH_REMEDY));
         }
         ReplicationStatus.unavailable(revision)
                 .ifPresent(keys ->

@@ -40,14 +40,23 @@ public record SeenVersions(List<Server> servers) {
 
     /**
      * One server's evidence. {@code fence} includes the version in its replication state. {@code hasKeys} covers all
-     * databases, but not the reserved keys.
+     * databases, but not the reserved keys. {@code listsClients} is false if the routers are unknown.
      */
-    public record Server(Node node, long fence, boolean fencedSinceRestart, List<Presence> routers, boolean hasKeys) {
+    public record Server(
+            Node node,
+            long fence,
+            boolean fencedSinceRestart,
+            List<Presence> routers,
+            boolean hasKeys,
+            boolean listsClients) {
 
         long version() {
             return routers.stream().mapToLong(Presence::version).reduce(fence, Math::max);
         }
     }
+
+    /** How a store or a document contradicts the servers, and sentences that say what to do. */
+    public record Contradiction(String problem, String advice) {}
 
     /**
      * Returns the nodes to query. Out-of-sync nodes are omitted, because another fleet may have taken their addresses.
@@ -92,8 +101,8 @@ public record SeenVersions(List<Server> servers) {
         CompletableFuture<Boolean> sinceRestart =
                 storedFence.thenCompose(client::hasFenceSinceRestart).exceptionally(denied -> false);
         CompletableFuture<Long> fence = storedFence.thenCombine(readReplicationVersion(client), Math::max);
-        CompletableFuture<List<Presence>> routers =
-                client.clients().thenApply(Presence::parseAll).exceptionally(denied -> List.of());
+        CompletableFuture<List<Presence>> listed = client.clients().thenApply(Presence::parseAll);
+        CompletableFuture<List<Presence>> routers = listed.exceptionally(denied -> List.of());
         CompletableFuture<Long> keys =
                 ServerIdentity.countKeys(client.withRawErrors()).exceptionally(denied -> -1L);
         CompletableFuture<Boolean> isCluster = client.info("cluster")
@@ -103,7 +112,12 @@ public record SeenVersions(List<Server> servers) {
                 .thenApply(done -> isCluster.join()
                         ? Optional.empty()
                         : Optional.of(new Server(
-                                client.node(), fence.join(), sinceRestart.join(), routers.join(), keys.join() != 0)));
+                                client.node(),
+                                fence.join(),
+                                sinceRestart.join(),
+                                routers.join(),
+                                keys.join() != 0,
+                                !listed.isCompletedExceptionally())));
     }
 
     /** A failover raises this version, but not the fence. */
@@ -119,7 +133,7 @@ public record SeenVersions(List<Server> servers) {
     }
 
     /**
-     * Returns whether a connected router confirms a document that has passed {@link #requireNewest}. Routers do not
+     * Returns whether a connected router confirms a document that has passed {@link #findContradiction}. Routers do not
      * announce which replicas are in sync, and embedded ones announce only their version, so then the version must
      * match.
      */
@@ -147,12 +161,14 @@ public record SeenVersions(List<Server> servers) {
                                 server.fence(),
                                 server.fencedSinceRestart(),
                                 List.of(),
-                                server.hasKeys()))
+                                server.hasKeys(),
+                                server.listsClients()))
                         .toList())
                 : this;
     }
 
-    private Stream<Presence> routers() {
+    /** Returns the routers of all servers, one for each server that a router is connected to. */
+    public Stream<Presence> routers() {
         return servers.stream().flatMap(server -> server.routers().stream());
     }
 
@@ -164,32 +180,23 @@ public record SeenVersions(List<Server> servers) {
                         && !router.role().equals(Presence.CHANGING));
     }
 
-    /** Throws {@link StoreBehindException} if a server has seen a newer version than the store has now. */
-    public void requireNotAhead(TopologySource store) {
-        if (isAheadOf(store)) {
-            requireNotAhead(store.name(), store.current());
-        }
-    }
-
-    /** Returns whether the store is behind. Rereads it, because a failover may have been published in the meantime. */
+    /** Returns whether the store is behind. */
     public boolean isAheadOf(TopologySource store) {
+        return newest() > readIfAhead(store).version();
+    }
+
+    /** Returns the store's revision. Rereads it if it seems behind, because a failover may have been published since. */
+    public Revision readIfAhead(TopologySource store) {
         return newest() > store.current().version()
-                && newest()
-                        > store.read()
-                                .toCompletableFuture()
-                                .exceptionally(unreadable -> store.current())
-                                .join()
-                                .version();
+                ? store.read()
+                        .toCompletableFuture()
+                        .exceptionally(unreadable -> store.current())
+                        .join()
+                : store.current();
     }
 
-    private void requireNotAhead(String storeName, Revision stored) {
-        findAhead(storeName, stored).ifPresent(cause -> {
-            throw cause;
-        });
-    }
-
-    /** Returns the error to report if a server has seen a newer version than {@code stored}. */
-    public Optional<StoreBehindException> findAhead(String storeName, Revision stored) {
+    /** Explains that a server has seen a newer version than {@code stored}, if one has. */
+    public Optional<Contradiction> findAhead(String storeName, Revision stored) {
         List<Server> ahead = serversAbove(stored.version());
         if (ahead.isEmpty()) {
             return Optional.empty();
@@ -211,12 +218,12 @@ public record SeenVersions(List<Server> servers) {
                         : StoreBehindException.EXPLANATION));
     }
 
-    /**
-     * Throws {@link StoreBehindException} if a document predates the newest version, or differs from what its routers
-     * serve.
-     */
-    public void requireNewest(String documentName, Revision document) {
-        requireNotAhead(documentName, document);
+    /** Explains that a document predates the newest version, or differs from what its routers serve, if it does. */
+    public Optional<Contradiction> findContradiction(String documentName, Revision document) {
+        return findAhead(documentName, document).or(() -> findDifference(documentName, document));
+    }
+
+    private Optional<Contradiction> findDifference(String documentName, Revision document) {
         Topology topology = document.topology();
         String layout = Presence.layoutOf(topology);
         Set<String> roles = topology.nodes().stream()
@@ -224,26 +231,27 @@ public record SeenVersions(List<Server> servers) {
                 .collect(Collectors.toSet());
         String addresses = Presence.digestAddresses(topology);
         if (newestRouters().anyMatch(router -> !roles.contains(router.role()) || !router.hasAddresses(addresses))) {
-            throw error(
+            return Optional.of(error(
                     documentName,
                     "has other owners or addresses than the routers",
                     serversAbove(newest() - 1),
-                    StoreBehindException.EXPLANATION);
+                    StoreBehindException.EXPLANATION));
         }
+        return Optional.empty();
     }
 
     private List<Server> serversAbove(long version) {
         return servers.stream().filter(server -> server.version() > version).toList();
     }
 
-    private StoreBehindException error(String name, String problem, List<Server> ahead, String advice) {
+    private Contradiction error(String name, String problem, List<Server> ahead, String advice) {
         List<String> nodes = ahead.stream()
                 .map(server -> AsyncNodeClient.describe(server.node()))
                 .toList();
-        return new StoreBehindException(
-                name,
-                problem + ", and " + Formatting.list(nodes, MAX_LISTED_NODES) + (nodes.size() == 1 ? " has" : " have")
-                        + " seen a newer topology than the store (version " + newest() + ")",
-                "; nothing was changed. " + advice);
+        return new Contradiction(
+                name + ": " + problem + ", and " + Formatting.list(nodes, MAX_LISTED_NODES)
+                        + (nodes.size() == 1 ? " has" : " have") + " seen a newer topology than the store (version "
+                        + newest() + ")",
+                advice);
     }
 }

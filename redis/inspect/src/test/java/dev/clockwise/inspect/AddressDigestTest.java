@@ -1,7 +1,6 @@
 package dev.clockwise.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
@@ -15,6 +14,7 @@ import dev.clockwise.topology.FixedTopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,13 +53,15 @@ class AddressDigestTest {
     void documentWithOtherAddressesIsNotTheNewest() {
         announce("one", served);
 
-        await().untilAsserted(() -> assertThatThrownBy(() -> requireNewest(other))
-                .hasMessageContaining("has other owners or addresses than the routers"));
-        requireNewest(served);
+        await().untilAsserted(() -> assertThat(findContradiction(other).orElse(""))
+                .contains("has other owners or addresses than the routers"));
+        assertThat(findContradiction(served)).isEmpty();
     }
 
-    private static void requireNewest(Topology topology) {
-        SeenVersions.read(Revision.of(topology), options -> options).requireNewest("copy", Revision.of(topology));
+    private static Optional<String> findContradiction(Topology topology) {
+        return SeenVersions.read(Revision.of(topology), options -> options)
+                .findContradiction("copy", Revision.of(topology))
+                .map(SeenVersions.Contradiction::problem);
     }
 
     private void announce(String name, Topology topology) {

@@ -25,7 +25,7 @@ class SeenVersionsTest {
     void oneServerShowsThatTheStoreIsBehindWhileAnotherIsSilent(
             long fence, long routerVersion, boolean ignoreRouters, boolean behind) {
         Presence router = new Presence("r", "role", routerVersion, 0, "", true, true);
-        SeenVersions.Server server = new SeenVersions.Server(A, fence, true, List.of(router), true);
+        SeenVersions.Server server = new SeenVersions.Server(A, fence, true, List.of(router), true, true);
         SeenVersions seen = SeenVersions.of(new Survey<>(Map.of(A, Optional.of(server)), Map.of(B, noReply())));
 
         assertThat(seen.ignoringRoutersIf(ignoreRouters)

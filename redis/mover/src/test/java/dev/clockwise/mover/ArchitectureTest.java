@@ -24,7 +24,8 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.mover.audit",
                         "dev.clockwise.mover.preflight",
                         "dev.clockwise.mover.move",
-                        "dev.clockwise.mover.cluster"),
+                        "dev.clockwise.mover.cluster",
+                        "dev.clockwise.mover.change"),
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.hash",
@@ -40,6 +41,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "java.lang..",
                         "java.math",
                         "java.nio",
+                        "java.net",
                         "java.nio.charset",
                         "java.nio.file",
                         "java.time..",
@@ -66,7 +68,7 @@ class ArchitectureTest extends ModuleArchitecture {
     void onlySlotMoveRecordsUseFiles() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(ClusterMoveRecord|SlotMovePlanner)")
+                .haveNameNotMatching(".*\\.(ClusterMoveRecord|SlotMovePlanner|ServerAccess)")
                 .should()
                 .accessClassesThat()
                 .resideInAnyPackage("java.io", "java.nio.file")

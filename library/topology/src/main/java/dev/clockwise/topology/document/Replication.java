@@ -27,6 +27,14 @@ import java.util.stream.Stream;
  */
 public record Replication(
         String placement, int replicas, List<Member> members, List<Member> next, List<Outage> outages) {
+    /** The problem of a document whose replication section does not {@linkplain #describes describe} its topology. */
+    public static final String MISMATCH_MESSAGE =
+            "the replication section does not match the topology's nodes, weights, zones or replicas, so"
+                    + " routers reject this document";
+
+    /** The remedy for {@link #MISMATCH_MESSAGE}. */
+    public static final String MISMATCH_REMEDY = "undo the edit, and make the change with clockwise move";
+
     /** Sorts the members and the outages. */
     public Replication {
         members = sorted(members);

@@ -9,13 +9,14 @@ import dev.clockwise.mover.preflight.ClusterChecks;
 import dev.clockwise.mover.preflight.ColocationCheck;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.text.Formatting;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A requested move of a standalone fleet: what it has to do, and whether that is safe. Methods block, and reject a move with an {@link IllegalArgumentException} whose message is one line for the user.
@@ -26,18 +27,6 @@ import java.util.function.Predicate;
  * @param setsReplicas whether the replication factor was requested explicitly, which allows enabling replication
  */
 public record MovePlan(TopologySource source, Revision current, Topology after, boolean setsReplicas) {
-    /** An upper bound on the number of topology versions that one move publishes. */
-    private static final int MAX_VERSIONS_PER_MOVE = 1 << 20;
-
-    /** Guards against version overflow, because a move that ran out of version numbers could not even be canceled. */
-    public static void requireVersionsLeft(Revision current) {
-        long highest = Math.max(current.version(), current.topology().epoch());
-        if (highest > Long.MAX_VALUE - MAX_VERSIONS_PER_MOVE) {
-            throw refusal("too few version numbers are left after " + highest + ": "
-                    + Formatting.resetInstructions("epoch and version"));
-        }
-    }
-
     /** Rejects a target document that would change the replication factor, for example by omitting the field. */
     public static void requireSameReplicas(Revision current, String name, Topology target) {
         int replicas = current.storedReplicas();
@@ -53,12 +42,12 @@ public record MovePlan(TopologySource source, Revision current, Topology after, 
      * because planning again could undo the move.
      */
     public static Optional<MoveRecord> findUnfinished(
-            TopologySource source, MoveOptions options, Predicate<MoveRecord> isRequested) {
+            TopologySource source, UnaryOperator<NodeOptions> options, Predicate<MoveRecord> isRequested) {
         Revision current = source.current();
         return new MoveHistory(source.history())
                 .lastCutover()
                 .filter(last -> MoveHistory.isStableAt(current, last.after()) && isRequested.test(last))
-                .filter(last -> Originals.read(last, last.before().nodes(), current, options.nodeOptions())
+                .filter(last -> Originals.read(last, last.before().nodes(), current, options)
                         .anyIs(KeyStatus.LEFTOVERS, KeyStatus.ONLY_COPIES));
     }
 

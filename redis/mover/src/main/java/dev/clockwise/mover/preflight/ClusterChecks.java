@@ -141,7 +141,7 @@ public final class ClusterChecks {
                 REFUSED,
                 "routers",
                 without(withPresence, ready.stream().map(RouterDetails::router).toList()),
-                "cannot follow a move into a Redis Cluster: upgrade it, and remove \"policy: reroute\" if it is set");
+                "cannot follow a move into a Redis Cluster: remove \"policy: reroute\"");
         addForRouters(
                 WARNING,
                 "unchecked",

@@ -67,10 +67,6 @@ final class DatabaseSample {
         this.total = total;
     }
 
-    int database() {
-        return client.async().database();
-    }
-
     long total() {
         return total;
     }
@@ -183,16 +179,9 @@ final class DatabaseSample {
         return moving.copiesAfter() > 1 ? bigKeys : bigKeysToCopy();
     }
 
-    /**
-     * Returns the number of keys that would move to this server but already exist on it. The move deletes the existing
-     * values.
-     */
-    long conflictingKeys() {
-        return extrapolate(conflicting);
-    }
-
+    /** Returns the memory of the keys that would move to this server but already exist on it, which the move frees. */
     long conflictingBytes() {
-        return Math.round(conflictingKeys() * meanSmallKeyBytes);
+        return Math.round(extrapolate(conflicting) * meanSmallKeyBytes);
     }
 
     long keysTo(Node target) {

@@ -46,18 +46,6 @@ record KeySample(List<DatabaseSample> databases) {
                 .toList();
     }
 
-    long conflictingKeys() {
-        return sum(DatabaseSample::conflictingKeys);
-    }
-
-    int highestConflictingDatabase() {
-        return databases.stream()
-                .filter(database -> database.conflictingKeys() > 0)
-                .mapToInt(DatabaseSample::database)
-                .max()
-                .orElse(0);
-    }
-
     long conflictingBytes() {
         return sum(DatabaseSample::conflictingBytes);
     }

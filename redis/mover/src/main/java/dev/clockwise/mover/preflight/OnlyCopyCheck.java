@@ -2,6 +2,7 @@ package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.history.CopyClaim;
 import dev.clockwise.mover.history.KeyStatus;
@@ -10,13 +11,15 @@ import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.history.Originals;
 import dev.clockwise.mover.history.OwnerLoss;
 import dev.clockwise.router.fence.Fence;
+import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Decides whether moving keys that already exist on the targets might be the only copies. Such keys are safe to delete
@@ -32,7 +35,6 @@ final class OnlyCopyCheck {
     private final Topology after;
     private final List<Node> targets;
     private final UnaryOperator<NodeOptions> options;
-    private @Nullable Boolean needsFullScan;
 
     OnlyCopyCheck(
             String storeName,
@@ -47,19 +49,6 @@ final class OnlyCopyCheck {
         this.after = after;
         this.targets = targets;
         this.options = options;
-    }
-
-    /**
-     * Returns whether a sample of the targets' keys is not enough. A sample covers the start of the SCAN order, and an
-     * interrupted deletion leaves keys only at its end.
-     */
-    synchronized boolean needsFullScan() {
-        if (needsFullScan == null) {
-            needsFullScan = current.storedReplicas() == 1
-                    && (history.ownersChangedWithoutMove(current.topology(), after)
-                            || findOwnerLoss(false).isPresent());
-        }
-        return needsFullScan;
     }
 
     /**
@@ -78,14 +67,35 @@ final class OnlyCopyCheck {
             return Optional.of(
                     history.hasGapSinceLastCutover()
                             ? "the history is incomplete: count them with clockwise audit"
-                            : "the last topology change did not move any data: topology rollback serves them again, but"
+                            : "the last topology change did not move any data: topology rollback --force serves them again, but"
                                     + " hides all writes to the reassigned keys since that change");
         }
         if (history.lastCutoverOfKeys().isEmpty() && !wasCopiedTo()) {
             return Optional.of("no earlier move is known to have left them there: check that the routers follow "
                     + storeName + ", and the order of BEFORE and AFTER");
         }
-        return findOwnerLoss(true).map(loss -> loss + ": " + SEE_GUIDE);
+        return findOwnerLoss().map(loss -> loss + ": " + SEE_GUIDE);
+    }
+
+    /**
+     * Returns which of a target's keys a record shows to be leftovers: the originals of the last move, or the copies of
+     * an unfinished one, as long as that move's cleanup has not finished at the server. Blocks.
+     */
+    Predicate<byte[]> recordedLeftovers(BlockingNodeClient target) {
+        long fence = target.await("GETRANGE", CopyClaim.readFenceOrClaim(target.async(), history, current.version()));
+        boolean hasCopies =
+                history.moveAt(fence).filter(move -> !move.cutOver()).isPresent();
+        List<MovingKeys> recorded = Stream.concat(
+                        history.moves()
+                                .takeWhile(move -> !move.cutOver())
+                                .filter(move -> hasCopies || move.includes(current.version())),
+                        history.lastCutoverOfKeys().stream()
+                                .filter(move -> Originals.read(move, List.of(target.node()), current, options)
+                                        .anyIs(KeyStatus.LEFTOVERS)))
+                .map(MoveRecord::leftovers)
+                .toList();
+        String server = MovingKeys.server(target.node());
+        return key -> recorded.stream().anyMatch(leftovers -> leftovers.leaves(key, server));
     }
 
     /** Returns a risk if the last move has kept its originals. Another move would make its cleanup impossible. */
@@ -103,11 +113,11 @@ final class OnlyCopyCheck {
     }
 
     /** Describes an owner that may have lost keys whose originals may still be on the targets. */
-    private Optional<String> findOwnerLoss(boolean keysFound) {
+    private Optional<String> findOwnerLoss() {
         return history.lastCutoverOfKeys().filter(MoveRecord::hasSoleOwners).flatMap(move -> {
             Originals originals = Originals.read(move, targets, current, options);
             // Directly after the cutover, no later move can explain keys on a cleaned server.
-            boolean unexplained = keysFound && move.includes(current.version() - 1);
+            boolean unexplained = move.includes(current.version() - 1);
             // Turning replication off ends with the deletion of the markers, which looks like a flush.
             boolean isCauseKnown = !move.leftovers().isReplicated() || originals.anyIs(KeyStatus.ONLY_COPIES);
             return originals

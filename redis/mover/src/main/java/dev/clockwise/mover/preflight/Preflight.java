@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -148,7 +149,8 @@ public record Preflight(
         MoveHistory history = new MoveHistory(source.history());
         OnlyCopyCheck onlyCopies =
                 new OnlyCopyCheck(source.name(), history, current, after, participants.targets(), options);
-        IdentityCheck identities;
+        Predicate<Node> wasInFleet;
+        Survey<ConflictingKeys> conflicts;
         boolean claimed;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),
@@ -158,8 +160,7 @@ public record Preflight(
             Survey<ServerFacts> survey = Survey.read(
                     clientFactory,
                     participants.all(),
-                    client ->
-                            ServerFacts.of(clientFactory, client, current, moving, participants, allKeys, onlyCopies));
+                    client -> ServerFacts.of(clientFactory, client, current, moving, participants, allKeys));
             if (!survey.failures().isEmpty()) {
                 findings.addAll(SurveyFailure.diagnose(survey.failures(), participants, cluster, options));
                 return withoutEstimate(
@@ -176,9 +177,23 @@ public record Preflight(
             if (findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
                 return withoutEstimate(findings);
             }
-            identities = IdentityCheck.run(clientFactory, source, current.thenCopying(after), participants);
+            IdentityCheck identities =
+                    IdentityCheck.run(clientFactory, source, current.thenCopying(after), participants);
             if (!identities.findings().isEmpty()) {
                 return withoutEstimate(findings).withFindings(identities.findings());
+            }
+            wasInFleet = node ->
+                    !identities.unknownServers().contains(MovingKeys.server(node)) && history.wasInFleet(node, current);
+            // The checks of a server refuse one that forbids a command, and a cluster must be empty.
+            boolean mayScan = cluster == null && surveys.values().stream().allMatch(ServerFacts::isUsableStandalone);
+            conflicts = Survey.read(
+                    clientFactory,
+                    mayScan ? participants.targets() : List.of(),
+                    client -> ConflictingKeys.read(
+                            clientFactory, client, moving, participants, onlyCopies, !wasInFleet.test(client.node())));
+            if (!conflicts.failures().isEmpty()) {
+                findings.addAll(SurveyFailure.diagnose(conflicts.failures(), participants, cluster, options));
+                return withoutEstimate(findings);
             }
             claimed = cluster != null
                     && ClusterChecks.readClaim(clientFactory, cluster, history, current.version())
@@ -188,15 +203,9 @@ public record Preflight(
         Function<Node, ServerFacts> survey = node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)));
         List<ServerFacts> sources = participants.sources().stream().map(survey).toList();
         List<ServerFacts> targets = participants.targets().stream().map(survey).toList();
-        findings.addAll(new ServerChecks(
-                        current,
-                        moving,
-                        sources,
-                        targets,
-                        node -> !identities.unknownServers().contains(MovingKeys.server(node))
-                                && history.wasInFleet(node, current),
-                        onlyCopies::risk)
-                .run());
+        findings.addAll(
+                new ServerChecks(current, moving, sources, targets, wasInFleet, conflicts.answers(), onlyCopies::risk)
+                        .run());
         onlyCopies.checkKeptOriginals().ifPresent(findings::add);
         if (cluster != null) {
             findings.addAll(ClusterChecks.check(cluster, claimed, moving.before(), sources, targets));

@@ -211,9 +211,7 @@ final class ReplicaChecks {
             add(
                     REFUSED,
                     "routers",
-                    "router " + unable
-                            + " cannot replicate, because it runs an older release or uses \"policy: reroute\":"
-                            + " upgrade it, or change its policy");
+                    "router " + unable + " cannot replicate, because it uses \"policy: reroute\": change its policy");
         }
         if (!unknown.isEmpty()) {
             add(

@@ -14,7 +14,9 @@ import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,7 @@ final class ServerChecks {
     private final List<ServerFacts> sources;
     private final List<ServerFacts> targets;
     private final Predicate<Node> wasInFleet;
+    private final Map<String, ConflictingKeys> conflictsByServer = new HashMap<>();
     private final IntFunction<Optional<String>> dataLossRisk;
     private final List<PreflightFinding> findings = new ArrayList<>();
 
@@ -45,6 +48,7 @@ final class ServerChecks {
             List<ServerFacts> sources,
             List<ServerFacts> targets,
             Predicate<Node> wasInFleet,
+            Map<Node, ConflictingKeys> conflicts,
             IntFunction<Optional<String>> dataLossRisk) {
         this.current = current;
         this.moving = moving;
@@ -52,6 +56,7 @@ final class ServerChecks {
         this.targets = targets;
         this.wasInFleet = wasInFleet;
         this.dataLossRisk = dataLossRisk;
+        conflicts.forEach((node, keys) -> conflictsByServer.put(MovingKeys.server(node), keys));
     }
 
     List<PreflightFinding> run() {
@@ -282,8 +287,10 @@ final class ServerChecks {
     }
 
     private void checkConflictingKeys(ServerFacts target) {
-        long conflicting = target.keys().conflictingKeys();
-        String deletes = "the move deletes " + (target.keys().isComplete() ? "" : "about ")
+        ConflictingKeys conflicts =
+                conflictsByServer.getOrDefault(MovingKeys.server(target.node()), ConflictingKeys.NONE);
+        long conflicting = conflicts.census().total();
+        String deletes = "the move deletes " + (conflicts.census().isExact() ? "" : "about ")
                 + Formatting.plural(conflicting, "key") + " at " + target;
         String id = target.node().id();
         // The risks are never merged, so that the operator sees how many keys each server would lose.
@@ -293,11 +300,20 @@ final class ServerChecks {
         } else if (conflicting > 0) {
             String leftOver = ": they are left over from an earlier change, and no router serves them";
             findings.add(dataLossRisk
-                    .apply(target.keys().highestConflictingDatabase())
+                    .apply(conflicts.highestDatabase())
+                    .or(() -> describeOnlyCopies(conflicts))
                     .map(reason -> deletes + ", which may be the only copies, because " + reason)
                     .map(text -> PreflightFinding.ofNode(RISK, "not-empty", id, "", text))
                     .orElse(PreflightFinding.ofNode(WARNING, "not-empty", id, deletes, leftOver)));
         }
+    }
+
+    private static Optional<String> describeOnlyCopies(ConflictingKeys conflicts) {
+        return Optional.of(conflicts.census())
+                .filter(census -> census.count(ConflictingKeys.Origin.ONLY_COPY) > 0)
+                .map(census -> "their owners lack " + census.describe(ConflictingKeys.Origin.ONLY_COPY, "key")
+                        + " that no move has left there: list them with clockwise audit, and first copy those that"
+                        + " you need to their owners (docs/reference/audit.md)");
     }
 
     private Optional<ServerFacts> anySource(Predicate<ServerFacts> filter) {

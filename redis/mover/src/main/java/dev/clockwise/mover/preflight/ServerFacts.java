@@ -60,8 +60,7 @@ record ServerFacts(
             Revision current,
             MovingKeys moving,
             Participants participants,
-            boolean allKeys,
-            OnlyCopyCheck onlyCopies) {
+            boolean allKeys) {
         boolean isTarget = participants.targets().stream()
                 .map(MovingKeys::server)
                 .anyMatch(MovingKeys.server(connection.node())::equals);
@@ -90,9 +89,7 @@ record ServerFacts(
         if (permissions.forbidden().isEmpty()
                 && (info.number("cluster_enabled") == 0 || connection.async().isClusterMember())) {
             clients = connection.await("CLIENT", clientList);
-            keys.scan(
-                    info.number("used_memory_dataset"),
-                    allKeys || (isTarget && keys.exceedsDefaultSample() && onlyCopies.needsFullScan()));
+            keys.scan(info.number("used_memory_dataset"), allKeys);
         }
         return new ServerFacts(
                 connection.node(),
@@ -111,6 +108,13 @@ record ServerFacts(
                         ? AofReplayCheck.check(
                                 node.id(), name(node), info, line -> connection.call((Object[]) line.split(" ", -1)))
                         : Optional.empty());
+    }
+
+    /** Returns whether the server is a standalone one that allows all commands of a move. */
+    boolean isUsableStandalone() {
+        return permissions.forbidden().isEmpty()
+                && permissions.unsupported().isEmpty()
+                && number("cluster_enabled") == 0;
     }
 
     /** Returns whether persistence is enabled, or null if that is unknown. */

@@ -10,7 +10,10 @@ import dev.clockwise.topology.document.Replication;
 import dev.clockwise.topology.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,12 +45,41 @@ public final class SyncStateChecks {
                     subject + ", so some keys could have no in-sync copy after the move: wait for its return, or remove"
                             + " or replace it in the same move"));
         } else if (!remainingOutOfSync.isEmpty()) {
-            findings.add(new PreflightFinding(
-                    PreflightFinding.Level.WARNING,
-                    FINDING_NAME,
-                    subject + " and is skipped: it gets a full resync when it returns after the move"));
+            findings.add(findLostCopies(before, replicationState.replicas(), after, outOfSyncServers)
+                    .map(loss -> new PreflightFinding(
+                            PreflightFinding.Level.RISK,
+                            FINDING_NAME,
+                            subject + ", so this move leaves " + loss
+                                    + ": wait for its return, or remove or replace it in the same move"))
+                    .orElse(new PreflightFinding(
+                            PreflightFinding.Level.WARNING,
+                            FINDING_NAME,
+                            subject + " and is skipped: it gets a full resync when it returns after the move")));
         }
         return findings;
+    }
+
+    /** Describes the keys that have fewer live copies after the move than before it, and than its replication factor. */
+    private static Optional<String> findLostCopies(
+            Topology before, int replicasBefore, Topology after, Set<String> outOfSyncServers) {
+        MovingKeys moving = MovingKeys.of(before, after).withCopies(replicasBefore, after.replicas());
+        ToLongFunction<List<String>> live = servers -> servers.stream()
+                .filter(server -> !outOfSyncServers.contains(server))
+                .count();
+        LongSummaryStatistics lowered = new LongSummaryStatistics();
+        for (int i = 0; i < KeyShares.SAMPLE; i++) {
+            byte[] key = KeyShares.sampleKey(moving.after(), i);
+            long copies = live.applyAsLong(moving.toServers(key));
+            if (copies < after.replicas() && copies < live.applyAsLong(moving.fromServers(key))) {
+                lowered.accept(copies);
+            }
+        }
+        return lowered.getCount() == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "about " + KeyShares.describe(after, (double) lowered.getCount() / KeyShares.SAMPLE, false)
+                                + " with fewer live copies than now (only " + lowered.getMin() + " of "
+                                + after.replicas() + ")");
     }
 
     /**

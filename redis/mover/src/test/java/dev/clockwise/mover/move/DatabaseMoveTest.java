@@ -131,10 +131,12 @@ class DatabaseMoveTest extends MoveFixture {
         crashMoveAt(Step.REMOVE, three);
         two.nodes().forEach(node -> callIn(0, node, "FLUSHDB"));
         MoveOptions options = MoveOptions.of("move").withNodeOptions(TestFleet::withLongTimeouts);
-        assertThat(MovePlan.findUnfinished(source, options, last -> true)).isPresent();
+        assertThat(MovePlan.findUnfinished(source, options.nodeOptions(), last -> true))
+                .isPresent();
         assertThat(assertOutcome(Status.MOVED, move(three)).removed())
                 .isEqualTo(keysOf(three, c).size());
-        assertThat(MovePlan.findUnfinished(source, options, last -> true)).isEmpty();
+        assertThat(MovePlan.findUnfinished(source, options.nodeOptions(), last -> true))
+                .isEmpty();
     }
 
     @Test

@@ -29,7 +29,7 @@ class LeftoverDecisionsTest extends MoveFixture {
             -1 | PING     | nothing        | false | WARNING | ignores
             3  | FLUSHALL | republish      | true  | RISK    | keeps
             4  | FLUSHALL | nothing        | false | RISK    | ignores
-            4  | FLUSHALL | republish      | false | WARNING | ignores
+            4  | FLUSHALL | republish      | false | RISK    | ignores
             -1 | FLUSHALL | republish      | false | RISK    | ignores
             3  | PING     | apply and undo | true  | RISK    | ignores
             3  | FLUSHALL | start reverse  | false | RISK    | ignores
@@ -54,7 +54,8 @@ class LeftoverDecisionsTest extends MoveFixture {
         }
 
         MoveOptions options = MoveOptions.of("move").withNodeOptions(TestFleet::withLongTimeouts);
-        assertThat(MovePlan.findUnfinished(source, options, last -> true).isPresent())
+        assertThat(MovePlan.findUnfinished(source, options.nodeOptions(), last -> true)
+                        .isPresent())
                 .isEqualTo(resumes);
         assertDecisions(twoNodes, reverse, cancel);
     }

@@ -394,6 +394,7 @@ class PreflightTest {
                                 List.of(survey(old, from, 0, emptySample)),
                                 List.of(survey(replacement, to, 0, emptySample)),
                                 node -> true,
+                                Map.of(),
                                 database -> Optional.empty())
                         .run().stream()
                                 .filter(finding -> finding.name().equals("version"))

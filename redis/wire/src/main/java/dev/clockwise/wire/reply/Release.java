@@ -21,9 +21,9 @@ public final class Release {
         return name + "/f" + LEVEL + "/" + processId;
     }
 
-    /** Returns a negative number, zero or a positive number if the process runs an older, this or a newer release. */
+    /** Returns by how many releases a process is ahead of this one: 0 for this release, and -1 for the previous one. */
     public static int compareToCurrent(String processName) {
         Matcher announced = PROCESS_NAME.matcher(processName);
-        return announced.matches() ? Integer.compare(Integer.parseInt(announced.group(1)), LEVEL) : -1;
+        return announced.matches() ? Integer.parseInt(announced.group(1)) - LEVEL : -LEVEL;
     }
 }

@@ -1,4 +1,4 @@
-package dev.clockwise.mover.move;
+package dev.clockwise.mover.change;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
@@ -28,13 +28,12 @@ import java.util.regex.Pattern;
  * @param address the mover's client address
  * @param process the mover's process id
  */
-public record RunningCleanup(Node node, String address, String process) {
+record RunningCleanup(Node node, String address, String process) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern PROCESS = Pattern.compile(ClientName.MOVER_PREFIX + "(\\d+)");
 
     /** Looks for a running cleanup on the nodes of the next topology, skipping unreachable nodes. */
-    public static Optional<RunningCleanup> find(
-            Topology next, TopologySource source, UnaryOperator<NodeOptions> options) {
+    static Optional<RunningCleanup> find(Topology next, TopologySource source, UnaryOperator<NodeOptions> options) {
         Revision current = source.current();
         // A mover that empties a cluster stays connected to the current nodes.
         Topology searched = ClusterReference.isCluster(next) ? current.topology() : next;
