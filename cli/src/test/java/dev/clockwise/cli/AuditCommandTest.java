@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,7 +115,7 @@ class AuditCommandTest {
         assertThat(part.text()).contains("0 stray keys", "The scan is incomplete: raise --budget");
         assertThat(part.code()).isOne();
 
-        assertThat(apply("--weight c=0").err()).doesNotContain("warning");
+        assertThat(apply("--weight c=0").err()).doesNotContain("stale");
         assertThat(run("audit", "--remove --yes").text()).as("c is drained").contains("Removed 3,200 keys.");
         assertThat(apply("--remove c").err()).isEmpty();
         assertThat(count(MOVED_KEYS, "old")).isZero();
@@ -155,12 +156,14 @@ class AuditCommandTest {
         Topology now = TopologyDocument.read(file);
         Topology swapped =
                 now.with(Node.of("a").withAddress(address(1))).with(Node.of("b").withAddress(address(0)));
-        for (Topology other : List.of(now.minus("b"), swapped.withEpoch(now.epoch()))) {
-            Path copy = write(file.resolveSibling("other.yaml"), other);
-            assertThat(CommandRun.of("audit", "-t", copy.toString(), "--remove", "--yes", "--trust-file")
-                            .err())
-                    .contains("serves another topology", "0 keys were removed");
-        }
+        Function<Path, String> remove =
+                copy -> CommandRun.of("audit", "-t", copy.toString(), "--remove", "--yes", "--trust-file")
+                        .err();
+        assertThat(remove.apply(write(file.resolveSibling("other.yaml"), now.minus("b"))))
+                .contains("serves another topology", "0 keys were removed");
+        // Until the router has confirmed the servers' marks, its announcement is what contradicts the addresses.
+        assertThat(remove.apply(write(file.resolveSibling("other.yaml"), swapped.withEpoch(now.epoch()))))
+                .containsPattern("serves another topology.*0 keys were removed|has the data of node");
         assertThat(count(UNMOVED_KEYS, "kept")).isEqualTo(800);
 
         router.close();

@@ -9,6 +9,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.OwnerRecords;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.fence.Fence;
@@ -73,6 +74,7 @@ class ChangeMatrixTest {
             locked-server-removed    never  force  force  force    -       no-answer|cannot be checked
             only-copies              force  -      -      -        -       their owners lack 1 key
             replicated-fewer-copies  force  -      -      -        -       fewer live copies than now .only 1 of 2
+            refused-edit             never  force  force  -        -       routers refuse version
             other-release            force  force  force  force    ok      runs another release
             newer-release            force  force  force  force    ok      runs another release
             other-release-repair     -      ok     ok     ok       -       -
@@ -267,6 +269,10 @@ class ChangeMatrixTest {
                 requestHarmlessChange();
                 connectRouterOfLevel(hazard.startsWith("other") ? 4 : hazard.startsWith("newer") ? 6 : 3);
             }
+            case "refused-edit" -> {
+                serveAndEdit();
+                requestHarmlessChange();
+            }
             case "other-release-repair" -> {
                 requestRemoval();
                 fleet.kill("c");
@@ -292,6 +298,14 @@ class ChangeMatrixTest {
         }
         Node drained = fleet.startNode("spare").withWeight(BigDecimal.ZERO);
         request("--add spare=0 --address spare=" + address(drained), topology -> topology.plus(drained));
+    }
+
+    /** Lets a router record its owners, and then changes them in the file. */
+    private void serveAndEdit() throws IOException {
+        operator.startRouter();
+        until(() ->
+                OwnerRecords.read(topology().nodes(), UnaryOperator.identity()).areServed(topology()));
+        fleet.writeTopology(operator.revision().then(topology().withRule(ModuloRule.NATIVE)));
     }
 
     /** Kills a server, and waits until a router has published its failover. */

@@ -290,8 +290,6 @@ class ManualEditTest {
 
     private void publish(String change) {
         operator.run(0, "plan --apply --force " + change);
-        OwnerRecords.recordPublished(
-                operator.revision(), operator.revision().topology().nodes(), UnaryOperator.identity());
     }
 
     /** Replaces the mounted copy as the kubelet does. */
@@ -310,7 +308,9 @@ class ManualEditTest {
         assertThat(running.revision().version()).isLessThan(operator.revision().version());
         assertThatThrownBy(() -> LocalRouter.start(fleet.topologyFile().toString()))
                 .isInstanceOf(RefusedEditException.class)
-                .hasMessageContainingAll(REFUSAL, "restore the document of version " + running.revision().version());
+                .hasMessageContainingAll(
+                        REFUSAL,
+                        "restore the document of version " + running.revision().version());
     }
 
     private void assertAdoptedByBoth(ServedRouter running) {

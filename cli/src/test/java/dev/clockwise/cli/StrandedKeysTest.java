@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.inspect.OwnerRecords;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
+import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.text.Formatting;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,6 +66,22 @@ class StrandedKeysTest {
 
         assertThat(operator.revision().topology().equalsIgnoringEpoch(first)).isTrue();
         operator.assertCopies(1);
+    }
+
+    @Test
+    void newStoreMustHaveTheOwnersThatRoutersHaveServed() throws Exception {
+        operator.startNodes(3, 1);
+        fleet.writeTopology(Revision.of(operator.revision().topology().withEpoch(1)));
+        Topology served = operator.revision().topology();
+        operator.startRouter();
+        Waits.until(() ->
+                OwnerRecords.read(served.nodes(), UnaryOperator.identity()).areServed(served));
+        Path other = fleet.folder().resolve("other.yaml");
+        Files.writeString(other, TopologyDocument.write(served.minus("c"), DocumentFormat.YAML));
+        String apply = "topology apply -t " + fleet.folder().resolve("new.yaml") + " ";
+
+        assertThat(CommandRun.expecting(2, apply + other).err()).contains("with other owners");
+        CommandRun.expecting(0, apply + fleet.topologyFile());
     }
 
     static Stream<String> placements() {

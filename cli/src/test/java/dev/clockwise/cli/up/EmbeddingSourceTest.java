@@ -57,7 +57,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
                 folder.resolve("t.yaml"),
                 IntStream.rangeClosed(1, nodes)
                         .mapToObj(i -> "  - { id: n" + i + ", address: embedded }\n")
-                        .collect(Collectors.joining("", "# mine\nclockwise: 1\nepoch: " + epoch + "\nnodes:\n", fields)));
+                        .collect(Collectors.joining(
+                                "", "# mine\nclockwise: 1\nepoch: " + epoch + "\nnodes:\n", fields)));
     }
 
     private static String ask(Topology topology, String id, String command) throws IOException {
@@ -215,8 +216,8 @@ class EmbeddingSourceTest implements TopologySource.Listener {
             var unused = source.watch(this);
             Topology served = source.current().topology();
             assertThat(ask(served, "n2", "INCR k")).isEqualTo(":1");
-            Revision edit = source.current()
-                    .then(served.minus("n2").plus(Node.of("n3").withAddress("embedded")));
+            Revision edit =
+                    source.current().then(served.minus("n2").plus(Node.of("n3").withAddress("embedded")));
             Files.writeString(file, TopologyDocument.write(edit, DocumentFormat.YAML));
 
             assertThat(problems.take()).isInstanceOf(RefusedEditException.class);

@@ -46,15 +46,16 @@ public final class RouterServer implements AutoCloseable {
      * @throws IllegalArgumentException if a topology cannot be read or a node has no address
      */
     public static RouterServer start(ServerDocument document) throws IOException {
-        return start(document, (name, nodes) -> RouterSources.builder(name, nodes).open());
+        return start(
+                document, (name, nodes) -> RouterSources.builder(name, nodes).open());
     }
 
     /**
      * Like {@link #start(ServerDocument)}, but uses {@code sourceOpener} to open every topology other than a Redis
      * Cluster. The server closes the sources.
      */
-    public static RouterServer start(ServerDocument document, BiFunction<String, NodeOptions, TopologySource> sourceOpener)
-            throws IOException {
+    public static RouterServer start(
+            ServerDocument document, BiFunction<String, NodeOptions, TopologySource> sourceOpener) throws IOException {
         RouterServer server = new RouterServer(ServerThreads.start(document.threads(), document.spool()));
         try {
             for (ClusterSettings settings : document.clusters()) {

@@ -4,6 +4,7 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -11,6 +12,8 @@ import java.util.function.Consumer;
  * {@link CheckTable}, asks for confirmation, and surveys again after a prompt. Methods block. Not thread-safe.
  */
 public final class ChangePipeline {
+    private static final Set<Change.Kind> UNDOING_KINDS = Set.of(Change.Kind.APPLY, Change.Kind.ROLLBACK);
+
     private final ServerAccess access;
     private final boolean force;
     private final Consumer<String> warnings;
@@ -49,12 +52,15 @@ public final class ChangePipeline {
                 notes.accept("note: " + text);
             }
         });
-        Review.Verdict verdict = decide(review, force, () -> {
+        // A plan that starts from an edit that routers refuse would show keys moving, although none do.
+        boolean showsPlan = !UNDOING_KINDS.contains(change.kind()) || !ServedOwnersChecks.undoesEdit(change, servers);
+        Review.Verdict verdict = decide(showsPlan ? review : Review.of(List::of, review.confirm()), force, () -> {
             servers = new ServerSurvey(access, force);
             check(change);
         });
         if (verdict == Review.Verdict.APPROVED) {
             publish.run();
+            ServedOwnersChecks.record(change, servers);
         }
         return verdict;
     }

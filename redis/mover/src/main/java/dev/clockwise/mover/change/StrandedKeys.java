@@ -61,7 +61,8 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
                 || Stream.of(before, after)
                         .anyMatch(topology -> active(topology).isEmpty())
                 || (before.placementFingerprint().equals(after.placementFingerprint())
-                        && RenamedNodes.readdressed(before, after).isEmpty())) {
+                        && RenamedNodes.readdressed(before, after).isEmpty())
+                || ServedOwnersChecks.undoesEdit(change, servers)) {
             return NONE;
         }
         Map<Node, Contact> contacts = servers.contact(
@@ -96,7 +97,7 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
         private final Placement before;
         private final Placement after;
 
-        /** In a cache, only unsharded keys count. */
+        /** In a cache, only unsharded keys count. A rollback does not make a fleet a cache again. */
         private final boolean isCache;
 
         /** An identifier of each node's data, by node id. Nodes with equal identifiers have the same keys. */
@@ -113,7 +114,8 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
             this.contacts = contacts;
             this.before = RecentPlacements.of(change.before());
             this.after = RecentPlacements.of(change.after());
-            this.isCache = change.before().isCache() && change.after().isCache();
+            this.isCache =
+                    change.after().isCache() && (change.before().isCache() || change.kind() != Change.Kind.ROLLBACK);
             active(change.before()).forEach(node -> dataBefore.put(node.id(), dataOf(node)));
             active(change.after()).forEach(node -> dataAfter.put(node.id(), dataOf(node)));
             active(change.before()).stream().filter(this::answers).forEach(node -> answeringIds.add(node.id()));

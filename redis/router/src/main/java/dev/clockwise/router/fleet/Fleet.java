@@ -332,10 +332,14 @@ public final class Fleet implements AutoCloseable {
             // subscriptions.
             wakeLoops();
             waits.onTableChanged(next, controlLoop());
-            if (!previous.isMoving() && !next.isMoving() && !next.isCluster() && options.checks().period() != null) {
+            if (!previous.isMoving()
+                    && !next.isMoving()
+                    && !next.isCluster()
+                    && options.checks().period() != null) {
                 // Other routers need the record of the new owners, so do not wait for the next health check.
-                controlLoop().eventLoop().execute(() -> next.active()
-                        .forEach(node -> identities.onHealthCheck(controlLoop(), node)));
+                controlLoop()
+                        .eventLoop()
+                        .execute(() -> next.active().forEach(node -> identities.onHealthCheck(controlLoop(), node)));
             }
         });
     }
@@ -379,9 +383,7 @@ public final class Fleet implements AutoCloseable {
      */
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know @hidden
     public @Nullable RefusedEditException refusedEdit() {
-        return sourceError instanceof RefusedEditException edit
-                ? edit
-                : owners.refusalOf(table().revision());
+        return sourceError instanceof RefusedEditException edit ? edit : owners.refusalOf(table().revision());
     }
 
     /** Returns whether this router or one of its servers has seen a newer topology than the store has. */

@@ -121,9 +121,8 @@ public final class OwnerEvidence {
                         OwnerRecord.servedIn(answer.getValue(), answer.getKey()).isPresent())
                 .map(Map.Entry::getKey)
                 .toList();
-        List<Node> former = serving != null && serving.record().owners().isSameAs(served.owners())
-                ? serving.nodes()
-                : withRecord;
+        List<Node> former =
+                serving != null && serving.record().owners().isSameAs(served.owners()) ? serving.nodes() : withRecord;
         return former.stream().map(Node::id).distinct().count()
                         >= served.owners().nodeCount()
                 && Stream.concat(former.stream(), document.topology().nodes().stream())

@@ -24,10 +24,8 @@ record Owners(String digest, String uncached, int nodeCount) {
                 .filter(Node::isActive)
                 .map(node -> node.withZone(null))
                 .toList();
-        String digest = digest(
-                active.size() == 1
-                        ? Topology.of(Node.of(active.get(0).id()))
-                        : withNodes(topology, active));
+        String digest =
+                digest(active.size() == 1 ? Topology.of(Node.of(active.get(0).id())) : withNodes(topology, active));
         // The rule is included, because its hash tag and tag prefixes also decide which keys are sharded.
         String unsharded = topology.sharding().isEmpty() ? ALL_SHARDED : digest(withNodes(topology, List.of()));
         return new Owners(digest, revision.storedReplicas() > 1 ? digest : unsharded, active.size());
