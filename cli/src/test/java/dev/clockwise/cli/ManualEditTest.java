@@ -159,7 +159,8 @@ class ManualEditTest {
         updateConfigMap(mount);
         router.awaitVersion(2);
         awaitRecords(2);
-        assertThat(fleet.callNode("a", "HKEYS clockwise:replication")).doesNotContain("published");
+        eventually(() ->
+                assertThat(fleet.callNode("a", "HKEYS clockwise:replication")).doesNotContain("published"));
         router.close();
 
         publish("--remove b");
