@@ -63,8 +63,8 @@ final class ServedPage implements AutoCloseable {
             String address = "127.0.0.1:" + running.get(i % running.size()).port();
             nodes.add(Node.of(ids.get(i)).withAddress(address));
         }
-        String document =
-                TopologyDocument.write(Topology.of(SlotsRule.NATIVE, nodes).withEpoch(++epoch), DocumentFormat.YAML);
+        String document = TopologyDocument.write(
+                Topology.of(SlotsRule.NATIVE, nodes).withCache(true).withEpoch(++epoch), DocumentFormat.YAML);
         Files.move(
                 Files.writeString(topology.resolveSibling("next.yaml"), document),
                 topology,

@@ -46,8 +46,8 @@ class UpCommandTest {
             "admin on (http://127\\.0\\.0\\.1:[0-9]+): " + "/health /ready /metrics /explain\\?key=user:42 /topology");
     private static final Pattern SERVING = Pattern.compile("serving Redis clients on 127\\.0\\.0\\.1:([0-9]+): .*");
 
-    private static final Pattern TOPOLOGY =
-            Pattern.compile("topology in (.*): change it with clockwise move, because editing the file moves no keys");
+    private static final Pattern TOPOLOGY = Pattern.compile(
+            "topology in (.*): change it with clockwise move, because an edit that changes owners is refused");
 
     @TempDir
     private Path folder = Path.of("");

@@ -171,7 +171,7 @@ class UpLogTest {
     }
 
     private void writeTopology(long epoch, String nodes) throws IOException {
-        byte[] document = ("clockwise: 1\nepoch: " + epoch + "\nnodes: [" + nodes + "]\n").getBytes(UTF_8);
+        byte[] document = ("clockwise: 1\ncache: true\nepoch: " + epoch + "\nnodes: [" + nodes + "]\n").getBytes(UTF_8);
         if (store == null) {
             Path next = Files.write(folder.resolve("next.yaml"), document);
             Files.move(next, Path.of(topology()), StandardCopyOption.ATOMIC_MOVE);

@@ -60,7 +60,7 @@ import picocli.CommandLine.Option;
             "The router forwards each command to the node that owns its key. Nodes come from a topology,"
                     + " with addresses such as redis://HOST:PORT, and changes to the topology take effect while"
                     + " the router runs. Without a topology, it starts local Redis servers and prints the path of"
-                    + " a topology file that you can edit.",
+                    + " a topology file for clockwise move.",
             "A local server is also started for any node whose address is \"embedded\", and stops with"
                     + " the router. Redis does not need to be installed; set CLOCKWISE_REDIS to use your own executable.",
             "In the demo, and with --nodes unless --placement is given, keys with the same hash tag,"
@@ -439,7 +439,7 @@ public final class UpCommand implements Callable<Integer> {
         if (demoTopology != null) {
             terminal.println("topology in " + demoTopology.file()
                     + (replicas == null
-                            ? ": change it with clockwise move, because editing the file moves no keys"
+                            ? ": change it with clockwise move, because an edit that changes owners is refused"
                             : ": it is replicated, so change it with clockwise move"));
         }
         if (admin != null) {

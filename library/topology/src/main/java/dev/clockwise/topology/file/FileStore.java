@@ -207,8 +207,8 @@ public final class FileStore implements Store {
                 if (Files.isSymbolicLink(link) && Files.isSameFile(link, directory)) {
                     throw new StoreException(
                             file.toString(),
-                            "is a mounted Kubernetes ConfigMap or Secret, which is read-only: change it"
-                                    + " with kubectl and raise its version, or use etcd or ZooKeeper; nothing was changed");
+                            "is a mounted Kubernetes ConfigMap or Secret, which is read-only: run the command on"
+                                    + " a writable original and copy the result with kubectl, or use etcd or ZooKeeper; nothing was changed");
                 }
             }
         } catch (IOException e) {

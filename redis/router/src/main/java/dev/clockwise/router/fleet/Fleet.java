@@ -88,7 +88,7 @@ public final class Fleet implements AutoCloseable {
         this.options = cluster == null ? baseOptions : baseOptions.withNodes(cluster.secured(baseOptions.nodes()));
         this.source = source;
         // Guard the source first, so that it cannot adopt an edit after its current document has been checked.
-        owners = new OwnerGuard(source, options.nodes(), this::disconnectOutdatedRouter);
+        owners = new OwnerGuard(source, options.nodes(), this::servedInsteadOf, this::disconnectOutdatedRouter);
         Revision initial = source.current();
         try {
             requireServable(initial);
@@ -194,6 +194,10 @@ public final class Fleet implements AutoCloseable {
                 .shared(node)
                 .connectNow()
                 .thenRun(() -> fences.markChecked(NodeAddress.of(node)));
+    }
+
+    private Revision servedInsteadOf(Revision current) {
+        return rejectionReason == null ? current : acceptedTable.document();
     }
 
     private void disconnectOutdatedRouter() {

@@ -65,7 +65,9 @@ public final class OwnerEvidence {
     /** Compares a document with the owners that were last served or, up to its own version, published. */
     Decision decide(Revision document, @Nullable Serving serving, Versions history) {
         OwnerRecord own = OwnerRecord.of(document);
-        Stream<OwnerRecord> known = Stream.ofNullable(serving).map(Serving::record);
+        Stream<OwnerRecord> known = Stream.ofNullable(serving)
+                .map(Serving::record)
+                .filter(record -> record.owners().nodeCount() > 0);
         OwnerRecord served = newest(Stream.concat(served(own), known), own).orElse(null);
         boolean allAnswered = document.topology().nodes().stream()
                 .filter(Node::isActive)

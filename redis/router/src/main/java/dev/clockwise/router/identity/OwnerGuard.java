@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,13 +59,17 @@ public final class OwnerGuard implements AutoCloseable {
     /**
      * Starts checking the source's edits.
      *
+     * @param served maps the source's current revision to the router's, which differs if the router has rejected it
      * @param disconnectAll closes the router's connections, so that each has to pass {@link #findContradiction} again
      */
-    public OwnerGuard(TopologySource source, NodeOptions options, Runnable disconnectAll) {
+    public OwnerGuard(
+            TopologySource source, NodeOptions options, UnaryOperator<Revision> served, Runnable disconnectAll) {
         this.source = source;
         this.disconnectAll = disconnectAll;
         this.check = new OwnerCheck(source.name(), options, this::claimOf);
-        this.subscription = source.checkEdits(check).orElse(null);
+        this.subscription = source.checkEdits((current, candidate, history) ->
+                        check.check(current == null ? null : served.apply(current), candidate, history))
+                .orElse(null);
     }
 
     /**

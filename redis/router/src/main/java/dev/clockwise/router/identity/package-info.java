@@ -4,6 +4,9 @@
  * <p>{@code ServerIdentity} is what a server says about itself, {@code ExpectedIdentities} is what a topology expects,
  * and {@code Evidence.decide} compares the two for routers and commands alike. A replicated node is identified by its
  * incarnation (see {@code IncarnationNames}), and any other node by a {@code Mark}.
+ *
+ * <p>The mark also has the {@code OwnerRecord}s, by which {@code OwnerEvidence} tells a published change of owners from a
+ * manual edit. {@code OwnerGuard} applies that decision to a router.
  */
 @NullMarked
 package dev.clockwise.router.identity;

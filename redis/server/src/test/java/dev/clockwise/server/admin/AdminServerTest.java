@@ -232,6 +232,7 @@ class AdminServerTest {
                 fleet.topologyFile(),
                 TopologyDocument.write(
                         Topology.of(Node.of("a").withAddress("redis://host:6379/5"))
+                                .withCache(true)
                                 .withEpoch(9),
                         DocumentFormat.YAML));
         await().until(() -> topologyRejectionReason().contains("node \"a\""));

@@ -127,7 +127,7 @@ final class SmallRouter implements AutoCloseable {
     }
 
     void change(Topology next) throws IOException {
-        write(folder, next);
+        write(folder, next.withCache(true));
     }
 
     private static Path write(Path folder, Topology next) throws IOException {
