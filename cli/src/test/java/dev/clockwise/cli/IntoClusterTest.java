@@ -249,7 +249,7 @@ class IntoClusterTest {
     void preflightNamesOtherTagsAndTagPrefixes() throws IOException {
         Path taggedFile = Files.writeString(
                 file.resolveSibling("tagged.yaml"),
-                Files.readString(file).replace("tag: '{}'", "tag: '[]', tagPrefixes: ['bull:']"));
+                "cache: true\n" + Files.readString(file).replace("tag: '{}'", "tag: '[]', tagPrefixes: ['bull:']"));
         assertThat(run(1, "move --yes " + taggedFile + " " + uri))
                 .contains("keys that start with bull:", "the tag \"[]\"");
     }

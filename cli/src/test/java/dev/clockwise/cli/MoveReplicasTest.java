@@ -143,6 +143,13 @@ class MoveReplicasTest {
         assertThat(findings(operator.run(2, "move --replicas 1 --yes --json"))).contains("refused not-in-sync");
         assertThat(findings(operator.run(0, "move --weight a=2 --yes --json")))
                 .containsOnly("warning memory", "warning not-in-sync");
+        await().untilAsserted(() -> assertThat(CommandRun.of(
+                                "topology",
+                                "routers",
+                                "-t",
+                                fleet.topologyFile().toString())
+                        .text())
+                .contains("1 of 1 router"));
 
         assertThat(findings(operator.run(
                         0,

@@ -183,9 +183,12 @@ class SharedServersTest {
         Path otherTopologyFile = Files.writeString(
                 fleet.topologyFile().resolveSibling("other.yaml"),
                 Files.readString(fleet.topologyFile()).replace("d3", "d4"));
-        assertThat(CommandRun.expecting(1, "move --remove a0 -t " + otherTopologyFile)
-                        .text())
-                .contains("another topology is served");
+        String move = "move --remove a0 -t " + otherTopologyFile;
+        assertThat(CommandRun.expecting(2, move).err()).contains("name the store that the routers follow");
+
+        // A cache may be edited, so only the router's announcement contradicts this document.
+        Files.writeString(otherTopologyFile, "cache: true\n" + Files.readString(otherTopologyFile));
+        assertThat(CommandRun.expecting(1, move).text()).contains("another topology is served");
     }
 
     @Test

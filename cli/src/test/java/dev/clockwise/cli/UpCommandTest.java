@@ -1,6 +1,7 @@
 package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Version;
@@ -20,7 +21,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -150,7 +150,7 @@ class UpCommandTest {
         }
     }
 
-    /** An embedded node is killed, taken out of the file that was printed, and replaced by a server elsewhere. */
+    /** An embedded node is killed, and replaced by a server elsewhere in the file that was printed. */
     @Test
     void clientsAreServedWhileNodesFailAndJoin() throws Exception {
         Path file;
@@ -171,19 +171,14 @@ class UpCommandTest {
                     .contains("\"node-1\"");
             assertThat(firstReplyLine(port, "STRLEN " + keyOfSurvivor)).isEqualTo(":1");
 
-            Path draft = folder.resolve("next.yaml");
-            String address = "node-3=redis://127.0.0.1:" + newServer.port();
-            String plan = "plan -t " + file + " --remove node-1 --add node-3 --address " + address + " --save " + draft;
-            assertThat(CommandRun.of(plan.split(" ", -1)).code()).isZero();
-            Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING);
-            String keyOfNewNode = keyOf("node-3", file);
-            while (!"+OK".equals(firstReplyLine(port, "SET " + keyOfNewNode + " c"))
-                    || !":1".equals(firstReplyLine(newServer.port(), "EXISTS " + keyOfNewNode))) {
-                Thread.onSpinWait();
-            }
-            assertThat(firstReplyLine(port, "STRLEN " + keyOfKilledNode))
+            CommandRun.expecting(
+                    0, "plan --apply -t " + file + " --replace node-1=redis://127.0.0.1:" + newServer.port());
+            await().untilAsserted(() -> assertThat(firstReplyLine(port, "STRLEN " + keyOfKilledNode))
                     .as("what node-1 had is gone")
-                    .isEqualTo(":0");
+                    .isEqualTo(":0"));
+            assertThat(firstReplyLine(port, "SET " + keyOfKilledNode + " c")).isEqualTo("+OK");
+            assertThat(firstReplyLine(newServer.port(), "EXISTS " + keyOfKilledNode))
+                    .isEqualTo(":1");
             assertThat(firstReplyLine(port, "STRLEN " + keyOfSurvivor)).isEqualTo(":1");
             up.process().destroy(); // SIGTERM
             assertThat(up.process().waitFor(60, TimeUnit.SECONDS)).isTrue();

@@ -210,7 +210,15 @@ class LocalRouterTest {
     @Test
     void exactSubscribersAreCountedOnceAlsoWhenTheirChannelMoves() throws Exception {
         // Use a two-node router to find a channel that moves to n1 when that node joins.
-        String channel = keyOf(start(SLOTS_PLACEMENT, 2), 1);
+        String channel;
+        try (LocalRouter twoNodes = start(SLOTS_PLACEMENT, 2)) {
+            channel = keyOf(twoNodes, 1);
+        }
+        for (RedisServer server : servers) {
+            try (TestClient direct = server.connect()) {
+                direct.call("FLUSHALL"); // removes the record of that router's owners
+            }
+        }
         LocalRouter router = start(SLOTS_PLACEMENT, 1, Option.EXACT_SUBSCRIBERS);
         List<TestClient> subscribers = List.of(connect(router), connect(router), connect(router));
         for (TestClient subscriber : subscribers) {

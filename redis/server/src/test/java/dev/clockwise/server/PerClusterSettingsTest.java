@@ -128,8 +128,9 @@ class PerClusterSettingsTest {
                     TestClient uncheckedClient = new TestClient(port(router, 1))) {
                 assertThat(checkedClient.call("SET k v") + uncheckedClient.call("SET k v"))
                         .isEqualTo("+OK\r\n+OK\r\n");
+                int pingsAtStart = healthCheckCount(uncheckedServer);
                 await().until(() -> healthCheckCount(checkedServer) >= 25);
-                assertThat(healthCheckCount(uncheckedServer)).isZero();
+                assertThat(healthCheckCount(uncheckedServer)).isEqualTo(pingsAtStart);
                 assertThat(options(router, 0).checks()).isEqualTo(new Checks(Duration.ofMillis(100), 5, 4));
                 assertThat(options(router, 1).checks().period()).isNull();
             }

@@ -21,7 +21,10 @@ final class ServedOwnersChecks {
         return switch (stored) {
             case SERVED -> List.of();
             case REFUSED ->
-                List.of(Problem.found(refusal, "first undo that edit (" + RefusedEditException.GUIDE + ")"));
+                List.of(Problem.found(
+                        refusal,
+                        "first undo that edit (" + RefusedEditException.GUIDE
+                                + "), or name the store that the routers follow"));
             case UNDONE -> List.of(Problem.note(refusal + "; this restores the owners that they serve"));
         };
     });

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * An update of a server's mark: the fields that say whose data an unreplicated server has. They are stored in the hash
- * {@link ReservedKeys#REPLICATION}, which earlier releases already hide from clients and never copy.
+ * {@link ReservedKeys#REPLICATION}, which routers hide from clients and never copy.
  *
  * <p>Besides the fields that are constants here, there is one field {@code node SCOPE ID} for each node at the server.
  * The scope is a hash of all node ids of the topology, which separates topologies that share the server. The value is

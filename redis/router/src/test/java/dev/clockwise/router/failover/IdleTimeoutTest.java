@@ -62,7 +62,11 @@ class IdleTimeoutTest implements FleetEvents {
         TestRouter router = fleet.newRouter(proxy.port())
                 .options(options -> options.withChecks(new Checks(null, 3, 3)).plus(this))
                 .start();
-        await().until(() -> server.asked().stream().anyMatch(command -> command.endsWith(" PING")));
+        // The first PING belongs to the connection that reads the records of owners when the router starts.
+        await().until(() -> server.asked().stream()
+                        .filter(command -> command.endsWith(" PING"))
+                        .count()
+                > 1);
         int connectionsAfterReconnect =
                 proxy.acceptedCount() + router.fleet().loops().size();
 
