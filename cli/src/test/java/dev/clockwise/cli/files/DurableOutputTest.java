@@ -2,7 +2,7 @@ package dev.clockwise.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.SyncedFiles;
+import dev.clockwise.router.testing.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

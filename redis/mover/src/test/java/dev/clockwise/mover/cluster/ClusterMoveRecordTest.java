@@ -2,7 +2,7 @@ package dev.clockwise.mover.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.testkit.SyncedFiles;
+import dev.clockwise.router.testing.SyncedFiles;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;

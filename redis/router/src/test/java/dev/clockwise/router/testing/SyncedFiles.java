@@ -1,4 +1,4 @@
-package dev.clockwise.testkit;
+package dev.clockwise.router.testing;
 
 import java.io.IOException;
 import java.nio.file.Files;
