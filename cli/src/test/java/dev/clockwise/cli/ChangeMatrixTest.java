@@ -14,6 +14,7 @@ import dev.clockwise.mover.move.Step;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ServedRouter;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
@@ -75,6 +76,11 @@ class ChangeMatrixTest {
             only-copies              force  -      -      -        -       their owners lack 1 key
             replicated-fewer-copies  force  -      -      -        -       fewer live copies than now .only 1 of 2
             refused-edit             never  force  force  -        -       routers refuse version
+            refused-edit-locked      force  force  force  -        -       whether routers refuse
+            locked-survivors         never  force  force  force    -       no-answer|cannot be checked
+            excluded-servers         -      force  force  force    -       --ask excludes
+            hung-without-scheme      -      force  force  force    -       cannot be checked
+            strays-left-behind       force  -      -      -        -       leaves 1 key behind
             other-release            force  force  force  force    ok      runs another release
             newer-release            force  force  force  force    ok      runs another release
             other-release-repair     -      ok     ok     ok       -       -
@@ -273,6 +279,34 @@ class ChangeMatrixTest {
                 serveAndEdit();
                 requestHarmlessChange();
             }
+            case "refused-edit-locked" -> {
+                ServedRouter router = serveAndEdit();
+                until(() -> router.fleet().refusal() != null);
+                requestHarmlessChange();
+                fleet.callAllNodes("CONFIG SET requirepass other");
+            }
+            case "locked-survivors" -> {
+                requestRemoval();
+                fleet.kill("c");
+                fleet.callAllNodes("CONFIG SET requirepass other");
+            }
+            case "excluded-servers" -> {
+                requestWeight();
+                commandLine += " --ask none";
+            }
+            case "hung-without-scheme" -> {
+                fleet.callAllNodes("FLUSHALL");
+                Node b = node("b").withAddress("127.0.0.1:" + fleet.server("b").port());
+                publish(operator.revision().then(topology().with(b)));
+                requestWeight();
+                fleet.callNode("b", "CLIENT PAUSE 600000");
+            }
+            case "strays-left-behind" -> {
+                String key = keyOf("a");
+                fleet.callNode("a", "DEL " + key);
+                fleet.callNode("c", "SET " + key + " only");
+                requestRemoval();
+            }
             case "other-release-repair" -> {
                 requestRemoval();
                 fleet.kill("c");
@@ -301,11 +335,12 @@ class ChangeMatrixTest {
     }
 
     /** Lets a router record its owners, and then changes them in the file. */
-    private void serveAndEdit() throws IOException {
-        operator.startRouter();
+    private ServedRouter serveAndEdit() throws IOException {
+        ServedRouter router = operator.startRouter();
         until(() ->
                 OwnerRecords.read(topology().nodes(), UnaryOperator.identity()).areServed(topology()));
         fleet.writeTopology(operator.revision().then(topology().withRule(ModuloRule.NATIVE)));
+        return router;
     }
 
     /** Kills a server, and waits until a router has published its failover. */

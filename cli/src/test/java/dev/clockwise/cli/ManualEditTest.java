@@ -3,12 +3,18 @@ package dev.clockwise.cli;
 import static dev.clockwise.testkit.Waits.eventually;
 import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.OwnerRecords;
+import dev.clockwise.mover.change.Change;
+import dev.clockwise.mover.change.ChangePipeline;
+import dev.clockwise.mover.change.Review;
+import dev.clockwise.mover.change.ServerAccess;
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.LocalRouter;
 import dev.clockwise.router.identity.OwnerCheck;
 import dev.clockwise.router.node.NodeOptions;
@@ -105,6 +111,114 @@ class ManualEditTest {
         awaitRecords(2);
         router.openClient().call("SET k v");
         assertAdoptedByBoth(router);
+    }
+
+    @Test
+    @Tag("long")
+    void renamingEveryNodeIsRefusedAlsoWithoutAHistory() throws Exception {
+        ServedRouter router = startWithKeys(3);
+        edit(topology -> TestFleet.ring(topology.nodes().stream()
+                .map(node -> Node.of("new-" + node.id()).withAddress(node.address()))
+                .toList()));
+        Path copy = Files.copy(fleet.topologyFile(), fleet.folder().resolve("copy.yaml"));
+
+        assertThatThrownBy(() -> LocalRouter.start(copy.toString())).hasMessageContaining(REFUSAL);
+        assertRefusedByBoth(router, "the servers have keys");
+    }
+
+    @Test
+    @Tag("long")
+    void addressOfAnEmptyServerIsRefusedWhileTheNodesServerRuns() throws Exception {
+        ServedRouter router = startWithKeys(3);
+        String empty = fleet.startNode("new").address();
+        UnaryOperator<Topology> readdress =
+                topology -> topology.with(topology.node("c").orElseThrow().withAddress(empty));
+        edit(readdress);
+
+        eventually(() -> assertThat(router.fleet().refusal()).contains("takes node \"c\" off a running server"));
+        assertThatThrownBy(() -> LocalRouter.start(fleet.topologyFile().toString()))
+                .hasMessageContainingAll("off a running server", " 1 --yes");
+        assertThat(operator.run(2, "plan --apply --zone a=east").err()).contains("unreachable");
+        operator.run(0, "topology rollback 1 --yes");
+        router.awaitVersion(3);
+
+        fleet.kill("c");
+        edit(readdress);
+        router.awaitVersion(4);
+    }
+
+    @Test
+    @Tag("long")
+    void onlyUndoingAnEditIsARepairBesideAnotherRelease() throws Exception {
+        ServedRouter router = startWithKeys(3);
+        edit(topology -> topology.with(topology.node("a").orElseThrow().withWeight(2)));
+        assertRefusedByBoth(router, "the servers have keys");
+        fleet.add(fleet.server("a").connect()).call("CLIENT SETNAME release-1.4/f4/0123abcd");
+
+        String undo = "plan --apply --weight a=1 --address c="
+                + fleet.startNode("new").address();
+        assertThat(operator.run(2, undo).err()).contains("runs another release");
+        operator.run(0, "topology rollback 1 --yes");
+    }
+
+    @Test
+    @Tag("long")
+    void publishThatUndoesAnEditIsCheckedAgainstTheServedTopology() throws Exception {
+        ServedRouter router = startWithKeys(3);
+        edit(topology -> topology.with(topology.node("a").orElseThrow().withWeight(2)));
+        assertRefusedByBoth(router, "the servers have keys");
+
+        String undo = "plan --apply --weight a=1 --address c="
+                + fleet.startNode("new").address();
+        assertThat(operator.run(2, undo).err()).contains("on running servers unreachable");
+    }
+
+    @Test
+    @Tag("long")
+    void cancelingAMoveDoesNotPublishAnEditOfItsDocument() throws Exception {
+        ServedRouter router = startWithKeys(3);
+        operator.killMove("--remove c", Step.COMPARE, topology -> topology.minus("c"));
+        Revision copying = operator.revision();
+        router.awaitVersion(copying.version());
+        fleet.writeTopology(copying.withVersion(copying.version() + 1)
+                .withTopology(copying.topology()
+                        .minus("b")
+                        .withEpoch(copying.topology().epoch())));
+
+        assertThat(operator.run(2, "move --cancel").err()).contains("routers refuse version");
+    }
+
+    @Test
+    @Tag("long")
+    void editDuringACommandIsNotRecordedAsPublished() throws Exception {
+        ServedRouter router = startWithKeys(3);
+        StoreSource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        Revision original = source.current();
+        Revision edited = original.then(original.topology().minus("c"));
+        Change cleanup = Change.of(
+                Change.Kind.CLEANUP, source, original, original, new Change.Commands(options -> "", () -> ""));
+        ServerAccess access = new ServerAccess(ServerAccess.Scope.LOOPBACK, UnaryOperator.identity());
+
+        Review.Verdict verdict = new ChangePipeline(access, false, line -> {}, line -> {})
+                .run(cleanup, Review.NONE, () -> {
+                    assertThatNoException().isThrownBy(() -> fleet.writeTopology(edited));
+                    until(() -> source.current().equals(edited));
+                });
+
+        assertThat(verdict).isEqualTo(Review.Verdict.APPROVED);
+        assertRefusedByBoth(router, "the servers have keys");
+    }
+
+    @Test
+    @Tag("long")
+    void copyIsAdoptedAfterCancelHasFinishedAKilledMove() throws Exception {
+        startWithKeys(3).close();
+        operator.killMove("--remove c", Step.REMOVE, topology -> topology.minus("c"));
+        operator.run(0, "move --cancel");
+        Path copy = Files.copy(fleet.topologyFile(), fleet.folder().resolve("copy.yaml"));
+
+        assertThat(ServedRouter.start(fleet, copy, "").openClient().call("EXISTS k1 k2 k3"))
+                .isEqualTo(":3\r\n");
     }
 
     @Test

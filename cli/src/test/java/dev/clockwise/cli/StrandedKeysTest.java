@@ -115,18 +115,23 @@ class StrandedKeysTest {
                 .isTrue();
     }
 
-    @Test
-    void nodeMayFollowItsPromotedReplica() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeMayFollowItsPromotedReplicaUnlessThatHasMissedAWrite(boolean missesWrite) throws Exception {
         operator.startNodes(1, 1);
+        String former = operator.revision().topology().nodes().get(0).address();
         String address = fleet.startNode("replica").address();
         fleet.callNode("a", "CONFIG SET repl-diskless-sync-delay 0");
         fleet.callNode("replica", "REPLICAOF 127.0.0.1 " + fleet.server("a").port());
         Waits.until(() -> fleet.callNode("replica", "INFO replication").contains("master_link_status:up"));
         fleet.callNode("replica", "REPLICAOF NO ONE");
+        if (missesWrite) {
+            fleet.callNode("a", "SET late v");
+        }
 
-        operator.run(0, "plan --apply --address a=" + address);
+        operator.run(missesWrite ? 2 : 0, "plan --apply --address a=" + address);
 
-        assertThat(operator.revision().topology().nodes().get(0).address()).isEqualTo(address);
+        assertThat(operator.revision().topology().nodes().get(0).address()).isEqualTo(missesWrite ? former : address);
     }
 
     @Test
@@ -149,6 +154,32 @@ class StrandedKeysTest {
 
         assertThat(operator.run(1, "move --yes --unshard order:").text()).contains("their owners lack 1 key");
         assertThat(fleet.callNode("a", "GET " + order)).contains("paid");
+    }
+
+    @Test
+    void replacingAServerCountsTheUndeclaredKeysThatStayBehind() throws Exception {
+        operator.startNodes(3, 1);
+        List<String> orders =
+                IntStream.range(0, 100).mapToObj(i -> "order:" + i).toList();
+        orders.forEach(key -> fleet.callNode("c", "SET " + key + " paid"));
+        long strays = orders.stream()
+                .filter(key -> !operator.holders(key).contains("c"))
+                .count();
+
+        CommandRun move = operator.run(
+                1, "move --yes --replace c=" + fleet.startNode("new").address());
+
+        assertThat(move.text()).contains("leaves " + strays + " keys behind");
+    }
+
+    @Test
+    void routersCopyRestoresAStoreWithSeveralDatabasesWhileAServerIsDead() throws Exception {
+        operator.startNodes(3, 1);
+        operator.run(0, "move --yes --databases 4 --weight a=2");
+        operator.startRouter();
+        fleet.kill("c");
+
+        CommandRun.expecting(0, "topology apply -t " + fleet.folder().resolve("new.yaml") + " " + fleet.topologyFile());
     }
 
     @ParameterizedTest

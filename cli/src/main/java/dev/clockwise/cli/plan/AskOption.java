@@ -38,7 +38,7 @@ public final class AskOption {
         List<Node> targets = movement.targets().stream()
                 .filter(node -> node.address() != null && access.allows(node))
                 .toList();
-        List<Node> listening = ServerAccess.findListening(targets);
+        List<Node> listening = ServerAccess.findListening(targets, ServerAccess.SHORT_PROBE_TIMEOUT);
         StaleValues staleValues = listening.isEmpty()
                 ? StaleValues.NONE
                 : StaleValues.scan(listening, movement.before(), movement.after(), version, credentials::applyTo);

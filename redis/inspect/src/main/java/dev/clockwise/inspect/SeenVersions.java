@@ -150,21 +150,17 @@ public record SeenVersions(List<Server> servers) {
                         server.fencedSinceRestart() || !server.routers().isEmpty());
     }
 
-    /**
-     * Returns only the stored evidence if {@code ignored} is true. A router may be dead, or belong to another fleet.
-     */
-    public SeenVersions ignoringRoutersIf(boolean ignored) {
-        return ignored
-                ? new SeenVersions(servers.stream()
-                        .map(server -> new Server(
-                                server.node(),
-                                server.fence(),
-                                server.fencedSinceRestart(),
-                                List.of(),
-                                server.hasKeys(),
-                                server.listsClients()))
-                        .toList())
-                : this;
+    /** Returns only the stored evidence. A router may be dead, or belong to another fleet. */
+    public SeenVersions withoutRouters() {
+        return new SeenVersions(servers.stream()
+                .map(server -> new Server(
+                        server.node(),
+                        server.fence(),
+                        server.fencedSinceRestart(),
+                        List.of(),
+                        server.hasKeys(),
+                        server.listsClients()))
+                .toList());
     }
 
     /** Returns the routers of all servers, one for each server that a router is connected to. */

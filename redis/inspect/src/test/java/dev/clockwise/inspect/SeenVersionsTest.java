@@ -28,7 +28,7 @@ class SeenVersionsTest {
         SeenVersions.Server server = new SeenVersions.Server(A, fence, true, List.of(router), true, true);
         SeenVersions seen = SeenVersions.of(new Survey<>(Map.of(A, Optional.of(server)), Map.of(B, noReply())));
 
-        assertThat(seen.ignoringRoutersIf(ignoreRouters)
+        assertThat((ignoreRouters ? seen.withoutRouters() : seen)
                         .findAhead("store", STORED)
                         .isPresent())
                 .isEqualTo(behind);

@@ -124,8 +124,8 @@ public final class AsyncNodeClient implements NodeClient {
         }
         return errorReply.matches("(BUSY|LOADING|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|UNBLOCKED) .*")
                         || errorReply.contains("READONLY ")
-                ? MoveException.retryable(message).asRefusal()
-                : new MoveException(message).asRefusal();
+                ? MoveException.retryable(message).asRejection()
+                : new MoveException(message).asRejection();
     }
 
     private String failureMessage(String command, String error) {

@@ -10,7 +10,7 @@ public final class MoveException extends RuntimeException {
     private final boolean retryable;
     private String disconnectedCommand = "";
     private boolean notListening;
-    private boolean refusal;
+    private boolean rejection;
 
     private MoveException(String message, @Nullable Throwable cause, boolean retryable) {
         super(message, cause);
@@ -49,19 +49,19 @@ public final class MoveException extends RuntimeException {
     /** Records why the connection failed. */
     MoveException withReason(@Nullable DisconnectReason reason) {
         notListening = reason != null && reason.kind() == DisconnectReason.Kind.NOT_LISTENING;
-        refusal = reason != null
+        rejection = reason != null
                 && (reason.kind() == DisconnectReason.Kind.REFUSED || reason.kind() == DisconnectReason.Kind.BUSY);
         return this;
     }
 
-    MoveException asRefusal() {
-        refusal = true;
+    MoveException asRejection() {
+        rejection = true;
         return this;
     }
 
     /** Returns whether the server is running, but has replied with an error or rejected the connection. */
-    public boolean isRefusal() {
-        return refusal;
+    public boolean isRejection() {
+        return rejection;
     }
 
     /** Returns whether nothing listens at the server's address. After any other failure, it may still be running. */

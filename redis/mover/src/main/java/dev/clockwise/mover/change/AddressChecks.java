@@ -39,7 +39,7 @@ final class AddressChecks {
 
     private static List<Problem> separatedServers(Change change, Separation facts) {
         if (facts.separated.isEmpty()) {
-            return Problem.silent("could not check whether the former addresses still have the nodes' data", "")
+            return Problem.unchecked("could not check whether the former addresses still have the nodes' data", "")
                     .onlyIf(!facts.isComplete);
         }
         return List.of(Problem.found(
@@ -56,7 +56,7 @@ final class AddressChecks {
                         "in-sync data is still at the former address of " + describe(found.running()),
                         "restore those addresses with clockwise plan --address --apply, which loses nothing")
                 .onlyIf(!found.running().isEmpty()));
-        problems.addAll(Problem.silent(
+        problems.addAll(Problem.unchecked(
                         "in-sync data may still be at the former address of " + describe(found.unreadable()),
                         "a server there accepts connections but cannot be read, so check its state and credentials without restarting it")
                 .onlyIf(!found.unreadable().isEmpty()));

@@ -65,6 +65,10 @@ public record Change(
                 kind, source.name(), Optional.of(source), current, next, new Document("the topology", next), commands);
     }
 
+    Change withCurrent(Revision revision) {
+        return new Change(kind, storeName, source, revision, next, document, commands);
+    }
+
     Topology before() {
         return current.topology();
     }

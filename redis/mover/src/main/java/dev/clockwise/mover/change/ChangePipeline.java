@@ -1,6 +1,7 @@
 package dev.clockwise.mover.change;
 
 import dev.clockwise.mover.preflight.PreflightFinding;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,6 @@ import java.util.function.Consumer;
  * {@link CheckTable}, asks for confirmation, and surveys again after a prompt. Methods block. Not thread-safe.
  */
 public final class ChangePipeline {
-    private static final Set<Change.Kind> UNDOING_KINDS = Set.of(Change.Kind.APPLY, Change.Kind.ROLLBACK);
-
     private final ServerAccess access;
     private final boolean force;
     private final Consumer<String> warnings;
@@ -45,18 +44,14 @@ public final class ChangePipeline {
      * @throws IllegalArgumentException if a check stops the change; the message is one line for the user
      */
     public Review.Verdict run(Change change, Review review, Runnable publish) {
-        check(change).forEach((text, effect) -> {
-            if (effect == CheckTable.Effect.FORCE) {
-                warnings.accept("warning: " + text);
-            } else {
-                notes.accept("note: " + text);
-            }
-        });
+        Set<String> reported = new HashSet<>();
+        check(change, reported);
         // A plan that starts from an edit that routers refuse would show keys moving, although none do.
-        boolean showsPlan = !UNDOING_KINDS.contains(change.kind()) || !ServedOwnersChecks.undoesEdit(change, servers);
+        boolean showsPlan =
+                ServedOwnersChecks.findServedIfUndone(change, servers).isEmpty();
         Review.Verdict verdict = decide(showsPlan ? review : Review.of(List::of, review.confirm()), force, () -> {
             servers = new ServerSurvey(access, force);
-            check(change);
+            check(change, reported);
         });
         if (verdict == Review.Verdict.APPROVED) {
             publish.run();
@@ -86,13 +81,13 @@ public final class ChangePipeline {
         return consent == Review.Consent.WITHHELD ? Review.Verdict.DECLINED : Review.Verdict.APPROVED;
     }
 
-    /** Runs the table's checks, and returns the problems that do not stop the change. */
-    private Map<String, CheckTable.Effect> check(Change change) {
+    /** Runs the table's checks, and reports the problems that do not stop the change, unless they are known. */
+    private void check(Change change, Set<String> reported) {
         Map<String, CheckTable.Effect> accepted = new LinkedHashMap<>();
         for (CheckTable.Row row : CheckTable.rowsFor(change.kind())) {
             for (Problem problem : row.check().run(change, servers)) {
                 CheckTable.Effect effect = row.effectOf(problem);
-                boolean isForceable = effect == CheckTable.Effect.FORCE;
+                boolean isForceable = effect == CheckTable.Effect.NEEDS_FORCE;
                 if (effect == CheckTable.Effect.REFUSE || (isForceable && !force)) {
                     throw new IllegalArgumentException(problem.toMessage(isForceable, describeNoChange(change)));
                 }
@@ -101,7 +96,14 @@ public final class ChangePipeline {
                 }
             }
         }
-        return accepted;
+        accepted.keySet().removeIf(text -> !reported.add(text));
+        accepted.forEach((text, effect) -> {
+            if (effect == CheckTable.Effect.NEEDS_FORCE) {
+                warnings.accept("warning: " + text);
+            } else {
+                notes.accept("note: " + text);
+            }
+        });
     }
 
     private static String describeNoChange(Change change) {

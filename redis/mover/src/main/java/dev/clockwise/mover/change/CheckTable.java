@@ -8,7 +8,7 @@ import static dev.clockwise.mover.change.Change.Kind.MOVE;
 import static dev.clockwise.mover.change.Change.Kind.RECOVER;
 import static dev.clockwise.mover.change.Change.Kind.RESTORE;
 import static dev.clockwise.mover.change.Change.Kind.ROLLBACK;
-import static dev.clockwise.mover.change.CheckTable.Effect.FORCE;
+import static dev.clockwise.mover.change.CheckTable.Effect.NEEDS_FORCE;
 import static dev.clockwise.mover.change.CheckTable.Effect.NONE;
 import static dev.clockwise.mover.change.CheckTable.Effect.NOTE;
 import static dev.clockwise.mover.change.CheckTable.Effect.REFUSE;
@@ -29,18 +29,18 @@ final class CheckTable {
         /** Stops it, even with {@code --force}. */
         REFUSE,
         /** Stops it, unless the operator has passed {@code --force}. */
-        FORCE,
+        NEEDS_FORCE,
         /** Is reported. */
         NOTE,
         /** Is ignored. */
         NONE
     }
 
-    record Row(Check<?> check, Effect ifFound, Effect ifSilent, Set<Change.Kind> kinds) {
+    record Row(Check<?> check, Effect ifFound, Effect ifUnchecked, Set<Change.Kind> kinds) {
         Effect effectOf(Problem problem) {
             return switch (problem.type()) {
                 case FOUND -> ifFound;
-                case SILENT -> ifSilent;
+                case UNCHECKED -> ifUnchecked;
                 case NOTE -> NOTE;
             };
         }
@@ -50,33 +50,34 @@ final class CheckTable {
     private static final List<Row> ROWS = List.of(
             row(StoreChecks.BEHIND_FENCES, REFUSE, NONE, MOVE, CLEANUP, CANCEL, RECOVER),
             row(StoreChecks.BEHIND_ROUTERS, REFUSE, NONE, MOVE, CLEANUP),
-            row(StoreChecks.BEHIND_ROUTERS, FORCE, NONE, CANCEL, RECOVER),
+            row(StoreChecks.BEHIND_ROUTERS, NEEDS_FORCE, NONE, CANCEL, RECOVER),
             row(StoreChecks.BEHIND_ROUTERS, REFUSE, NOTE, APPLY, ROLLBACK, CREATE),
-            row(StoreChecks.SKIPPED_VERSIONS, NONE, FORCE, APPLY),
-            row(StoreChecks.OTHER_ADDRESSES_ANSWER, FORCE, NONE, CREATE),
+            row(StoreChecks.SKIPPED_VERSIONS, NONE, NEEDS_FORCE, APPLY),
+            row(StoreChecks.OTHER_ADDRESSES_ANSWER, NEEDS_FORCE, NONE, CREATE),
             row(StoreChecks.OUTDATED_COPY, REFUSE, NONE, RESTORE),
             row(DocumentChecks.STORED_REPLICATION, REFUSE, NONE, MOVE, CLEANUP, RECOVER),
-            row(ServedOwnersChecks.REFUSED_EDIT, REFUSE, NONE, MOVE, CLEANUP),
-            row(ServedOwnersChecks.REFUSED_EDIT, FORCE, NONE, APPLY, ROLLBACK),
+            row(ServedOwnersChecks.REFUSED_EDIT, REFUSE, NEEDS_FORCE, MOVE, CLEANUP),
+            row(ServedOwnersChecks.REFUSED_EDIT, NEEDS_FORCE, NONE, CANCEL),
+            row(ServedOwnersChecks.REFUSED_EDIT, NEEDS_FORCE, NEEDS_FORCE, APPLY, ROLLBACK),
             row(DocumentChecks.VERSIONS_LEFT, REFUSE, NONE, MOVE, CLEANUP),
-            row(DocumentChecks.OTHER_BACKEND, FORCE, NONE, APPLY, ROLLBACK),
-            row(DocumentChecks.MOVE_IN_PROGRESS, FORCE, NONE, APPLY, ROLLBACK, CLEANUP),
+            row(DocumentChecks.OTHER_BACKEND, NEEDS_FORCE, NONE, APPLY, ROLLBACK),
+            row(DocumentChecks.MOVE_IN_PROGRESS, NEEDS_FORCE, NONE, APPLY, ROLLBACK, CLEANUP),
             row(DocumentChecks.NEWER_REPLICATION, REFUSE, NONE, APPLY, ROLLBACK),
             row(DocumentChecks.NEXT_REPLICATION, REFUSE, NONE, APPLY, ROLLBACK, CREATE, RESTORE),
-            row(StoreChecks.UNCONFIRMED_COPY, FORCE, NONE, RESTORE),
-            row(ServedOwnersChecks.OTHER_OWNERS, FORCE, NONE, CREATE, RESTORE),
-            row(DocumentChecks.INVALID_ADDRESSES, FORCE, NONE, APPLY),
+            row(StoreChecks.UNCONFIRMED_COPY, NEEDS_FORCE, NONE, RESTORE),
+            row(ServedOwnersChecks.OTHER_OWNERS, NEEDS_FORCE, NONE, CREATE, RESTORE),
+            row(DocumentChecks.INVALID_ADDRESSES, NEEDS_FORCE, NONE, APPLY),
             row(DocumentChecks.FEWER_DATABASES, REFUSE, NONE, APPLY, ROLLBACK, CREATE),
-            row(ReleaseChecks.REJECTED_DOCUMENT, REFUSE, FORCE, MOVE, APPLY, ROLLBACK),
+            row(ReleaseChecks.REJECTED_DOCUMENT, REFUSE, NEEDS_FORCE, MOVE, APPLY, ROLLBACK),
             row(ReleaseChecks.REJECTED_DOCUMENT, REFUSE, NONE, CREATE, RESTORE),
-            row(ReleaseChecks.OTHER_RELEASE, FORCE, NOTE, MOVE, APPLY, ROLLBACK),
+            row(ReleaseChecks.OTHER_RELEASE, NEEDS_FORCE, NOTE, MOVE, APPLY, ROLLBACK),
             row(DatabaseCountChecks.UNSERVABLE, REFUSE, NONE, APPLY, ROLLBACK, CREATE, RESTORE),
-            row(DatabaseCountChecks.MISPLACED_KEYS, FORCE, FORCE, APPLY, ROLLBACK, CREATE, RESTORE),
+            row(DatabaseCountChecks.MISPLACED_KEYS, NEEDS_FORCE, NEEDS_FORCE, APPLY, ROLLBACK, CREATE, RESTORE),
             row(CleanupChecks.RUNNING, REFUSE, NONE, APPLY, ROLLBACK),
             row(CleanupChecks.UNFINISHED, REFUSE, NONE, APPLY, ROLLBACK),
-            row(AddressChecks.SEPARATED_SERVERS, FORCE, NOTE, APPLY, ROLLBACK),
-            row(AddressChecks.FORMER_SERVERS, FORCE, FORCE, RECOVER),
-            row(StrandedKeysCheck.CHECK, FORCE, FORCE, APPLY, ROLLBACK, CREATE));
+            row(AddressChecks.SEPARATED_SERVERS, NEEDS_FORCE, NOTE, APPLY, ROLLBACK),
+            row(AddressChecks.FORMER_SERVERS, NEEDS_FORCE, NEEDS_FORCE, RECOVER),
+            row(StrandedKeysCheck.CHECK, NEEDS_FORCE, NEEDS_FORCE, APPLY, ROLLBACK, CREATE));
 
     private CheckTable() {}
 
@@ -84,7 +85,7 @@ final class CheckTable {
         return ROWS.stream().filter(row -> row.kinds().contains(kind)).toList();
     }
 
-    private static Row row(Check<?> check, Effect ifFound, Effect ifSilent, Change.Kind... kinds) {
-        return new Row(check, ifFound, ifSilent, Set.of(kinds));
+    private static Row row(Check<?> check, Effect ifFound, Effect ifUnchecked, Change.Kind... kinds) {
+        return new Row(check, ifFound, ifUnchecked, Set.of(kinds));
     }
 }

@@ -24,7 +24,7 @@ final class DatabaseCountChecks {
     static final Check<Facts> MISPLACED_KEYS = new Check<>(FACTS, (change, facts) -> {
         List<Problem> problems = new ArrayList<>();
         facts.result.risks().forEach(text -> problems.add(Problem.found(text, "")));
-        facts.result.unchecked().forEach(text -> problems.add(Problem.silent(text, "try again")));
+        facts.result.unchecked().forEach(text -> problems.add(Problem.unchecked(text, "try again")));
         problems.addAll(
                 Problem.note("did not check " + Formatting.plural(facts.notAsked, "node") + " for missing databases")
                         .onlyIf(facts.notAsked > 0));
@@ -39,7 +39,9 @@ final class DatabaseCountChecks {
         // A store that is behind does not show what the routers serve, and they may already serve the document.
         Topology before = change.kind() != Change.Kind.RESTORE
                 ? change.before()
-                : change.source().isPresent() ? change.after() : Topology.of();
+                : change.source().isPresent() || servers.seen(change.next()).confirms(change.next())
+                        ? change.after()
+                        : Topology.of();
         PublishCheck check = new PublishCheck(before, change.after());
         List<Node> needed = check.nodesToAsk();
         List<Node> allowed = needed.stream().filter(servers.access()::allows).toList();

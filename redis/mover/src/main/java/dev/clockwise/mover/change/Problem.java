@@ -16,8 +16,8 @@ record Problem(Type type, String text, String remedy, String advice) {
     enum Type {
         /** The check has found its hazard. */
         FOUND,
-        /** The check needs a server that does not answer. */
-        SILENT,
+        /** The check needs a server that does not answer or cannot be read. */
+        UNCHECKED,
         /** The operator should know this, but it never stops the change. */
         NOTE
     }
@@ -26,8 +26,8 @@ record Problem(Type type, String text, String remedy, String advice) {
         return new Problem(Type.FOUND, text, remedy, "");
     }
 
-    static Problem silent(String text, String remedy) {
-        return new Problem(Type.SILENT, text, remedy, "");
+    static Problem unchecked(String text, String remedy) {
+        return new Problem(Type.UNCHECKED, text, remedy, "");
     }
 
     static Problem note(String text) {

@@ -13,13 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.stream.Collectors;
 
 /** Keeps the topology unchanged while routers of several releases serve it, except for repairs. */
 final class ReleaseChecks {
     private static final int MAX_LISTED = 3;
+    private static final int LEVEL_OF_1_4 = 4;
     private static final Check.Probe<Routers> ROUTERS = ReleaseChecks::readRouters;
 
     /** A router of another major or minor release is connected. */
@@ -33,12 +32,12 @@ final class ReleaseChecks {
      *
      * @param unlisted the running servers that have not listed their clients
      * @param isUnanswered whether servers were asked, may be running, and none has listed its clients
-     * @param dead the nodes whose servers do not answer
+     * @param isRepair whether the change is a repair, which is allowed beside routers of another release
      */
-    record Routers(List<String> names, List<Node> unlisted, boolean isUnanswered, Set<Node> dead) {
-        List<String> withRelease(IntPredicate distance) {
+    record Routers(List<String> names, List<Node> unlisted, boolean isUnanswered, boolean isRepair) {
+        List<String> withLevel(IntPredicate level) {
             return names.stream()
-                    .filter(name -> distance.test(Release.compareToCurrent(name)))
+                    .filter(name -> level.test(Release.levelOf(name)))
                     .toList();
         }
     }
@@ -65,10 +64,10 @@ final class ReleaseChecks {
                         && (!unlisted.isEmpty()
                                 || contacts.values().stream()
                                         .anyMatch(contact -> contact.status() == ServerSurvey.Status.SILENT)),
-                contacts.keySet().stream()
-                        .filter(node ->
-                                Objects.requireNonNull(contacts.get(node)).isDead())
-                        .collect(Collectors.toSet()));
+                onlyReplacesDeadNodes(change, contacts)
+                        || ServedOwnersChecks.findServedIfUndone(change, servers)
+                                .filter(served -> served.topology().equalsIgnoringEpoch(change.after()))
+                                .isPresent());
     }
 
     /** A cluster that cannot be read has no routers, so that its URI can be corrected. */
@@ -81,18 +80,18 @@ final class ReleaseChecks {
                         .toList();
             }
         } catch (IllegalArgumentException | MoveException unreadable) {
-            return new Routers(List.of(), List.of(), true, Set.of());
+            return new Routers(List.of(), List.of(), true, false);
         }
-        return new Routers(names, List.of(), false, Set.of());
+        return new Routers(names, List.of(), false, false);
     }
 
     private static List<Problem> otherRelease(Change change, Routers routers) {
-        if (!change.changesRevision() || isRepair(change, routers.dead)) {
+        if (!change.changesRevision() || routers.isRepair) {
             return List.of();
         }
-        List<String> others = routers.withRelease(distance -> distance != 0);
+        List<String> others = routers.withLevel(level -> level != Release.LEVEL);
         if (others.isEmpty()) {
-            return Problem.silent("could not list the routers at node " + Problem.listIds(routers.unlisted), "")
+            return Problem.unchecked("could not list the routers at node " + Problem.listIds(routers.unlisted), "")
                     .onlyIf(!routers.unlisted.isEmpty());
         }
         return List.of(Problem.found(
@@ -105,21 +104,21 @@ final class ReleaseChecks {
         boolean addsCacheField = change.after().isCache()
                 && (change.kind() == Change.Kind.RESTORE || !change.before().isCache());
         if (addsCacheField) {
-            List<String> older = routers.withRelease(distance -> distance < 0);
+            List<String> older = routers.withLevel(level -> level <= LEVEL_OF_1_4);
             return older.isEmpty()
-                    ? Problem.silent(
+                    ? Problem.unchecked(
                                     "no server has listed its routers, and one of an older release would reject the field \"cache\"",
                                     "check the network and the nodes' credentials")
                             .onlyIf(routers.isUnanswered)
                     : List.of(refusal(older, "an older release, which rejects the field \"cache\""));
         }
-        // Only the fields of the previous release are known.
-        List<String> unsupported = routers.withRelease(distance -> distance < -1);
+        // The fields that earlier releases accept are not known.
+        List<String> unsupported = routers.withLevel(level -> level < LEVEL_OF_1_4);
         return unsupported.isEmpty()
                         || !change.changesRevision()
                         || change.kind() == Change.Kind.CREATE
                         || change.kind() == Change.Kind.RESTORE
-                        || isRepair(change, routers.dead)
+                        || routers.isRepair
                 ? List.of()
                 : List.of(refusal(unsupported, "an older release than 1.4, which may reject the new document"));
     }
@@ -130,7 +129,7 @@ final class ReleaseChecks {
     }
 
     /** Returns whether the change only removes dead nodes, or replaces them or their servers. */
-    private static boolean isRepair(Change change, Set<Node> dead) {
+    private static boolean onlyReplacesDeadNodes(Change change, Map<Node, ServerSurvey.Contact> contacts) {
         Topology before = change.before();
         Topology after = change.after();
         List<Node> changed = before.nodes().stream()
@@ -141,7 +140,9 @@ final class ReleaseChecks {
                         .isEmpty())
                 .toList();
         return !changed.isEmpty()
-                && dead.containsAll(changed)
+                && changed.stream()
+                        .allMatch(node ->
+                                contacts.containsKey(node) && contacts.get(node).isDead())
                 && after.nodes().size() <= before.nodes().size()
                 && settingsOf(before).equals(settingsOf(after));
     }

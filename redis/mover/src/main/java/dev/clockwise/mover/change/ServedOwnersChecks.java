@@ -3,23 +3,35 @@ package dev.clockwise.mover.change;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.OwnerRecords;
 import dev.clockwise.inspect.SeenVersions;
+import dev.clockwise.mover.change.ServerSurvey.Status;
+import dev.clockwise.router.identity.OwnerEvidence;
+import dev.clockwise.topology.HistoryEntry;
 import dev.clockwise.topology.RefusedEditException;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.store.StoreException;
 import dev.clockwise.topology.text.Runbook;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compares the documents with the owners that routers have recorded on the servers. */
 final class ServedOwnersChecks {
-    private static final Check.Probe<StoredOwners> STORED = ServedOwnersChecks::readStored;
+    private static final Check.Probe<Stored> STORED = ServedOwnersChecks::readStored;
 
     /** The stored document is a manual edit that routers refuse, so it does not say where the keys are. */
-    static final Check<StoredOwners> REFUSED_EDIT = new Check<>(STORED, (change, stored) -> {
+    static final Check<Stored> REFUSED_EDIT = new Check<>(STORED, (change, stored) -> {
         String refusal = "routers refuse version " + change.current().version() + " of " + change.storeName()
-                + ", because it changes the owners of keys without moving them";
-        return switch (stored) {
+                + ", because it sends keys to other servers without moving them";
+        return switch (stored.verdict) {
             case SERVED -> List.of();
+            case UNKNOWN ->
+                List.of(Problem.unchecked(
+                        "version " + change.current().version() + " of " + change.storeName()
+                                + " is a manual edit, and no server could be asked whether routers refuse it",
+                        "check the network and the nodes' credentials"));
             case REFUSED ->
                 List.of(Problem.found(
                         refusal,
@@ -33,7 +45,8 @@ final class ServedOwnersChecks {
     static final Check<Boolean> OTHER_OWNERS = new Check<>(
             (change, servers) ->
                     (change.kind() == Change.Kind.RESTORE || change.current().equals(Change.NOTHING))
-                            && read(change, servers).isRefusedEdit(change.next(), List.of()),
+                            && read(nodesOf(Stream.of(change.current(), change.next())), servers)
+                                    .isRefusedEdit(change.next(), List.of()),
             (change, differs) -> Problem.found(
                             "routers have served the keys on these servers with other owners than "
                                     + change.document().name() + " has, so it would hide keys",
@@ -42,45 +55,102 @@ final class ServedOwnersChecks {
                     .onlyIf(differs));
 
     /** What routers make of the stored document. */
-    enum StoredOwners {
+    enum Verdict {
         SERVED,
+        /** It was edited by hand, and no server could be read. */
+        UNKNOWN,
         REFUSED,
         /** They refuse it, and the change restores the owners that they serve. */
         UNDONE
     }
 
+    /** The verdict on the stored document, and the revision that the routers serve as far as it is known. */
+    record Stored(Verdict verdict, Revision served) {}
+
     private ServedOwnersChecks() {}
 
-    /** Returns whether a publish only takes back an edit that routers refuse, and so changes no key's owner. */
-    static boolean undoesEdit(Change change, ServerSurvey servers) {
-        return servers.read(STORED, change) == StoredOwners.UNDONE;
+    /** Returns the revision that the routers serve, if a publish takes back an edit that they refuse. */
+    static Optional<Revision> findServedIfUndone(Change change, ServerSurvey servers) {
+        return Optional.of(change)
+                .filter(ServedOwnersChecks::replacesDocument)
+                .map(publish -> servers.read(STORED, publish))
+                .filter(stored -> stored.verdict == Verdict.UNDONE)
+                .map(Stored::served);
     }
 
-    /** Records a new revision on the servers, so that routers also adopt a copy of its document. */
+    /** Records the last published revision on the servers, so that routers also adopt a copy of its document. */
     static void record(Change change, ServerSurvey servers) {
-        Revision stored = change.source().map(TopologySource::current).orElse(change.next());
-        if (!stored.equals(change.current()) || change.kind() == Change.Kind.CLEANUP) {
+        findPublished(change).ifPresent(published -> {
+            // If every node has a new server, only the former ones can tell a running router.
+            Stream<Node> former = change.before().nodes().stream()
+                    .filter(node -> published.topology().node(node.id()).isPresent());
             OwnerRecords.recordPublished(
-                    stored,
-                    servers.running(stored.topology().nodes()),
+                    published,
+                    servers.running(Stream.concat(published.topology().nodes().stream(), former)
+                            .toList()),
                     servers.access().options());
+        });
+    }
+
+    /** The stored revision would not do, because it may have been edited by hand while the command ran. */
+    private static Optional<Revision> findPublished(Change change) {
+        if (change.source().isEmpty() || change.kind() == Change.Kind.RESTORE || replacesDocument(change)) {
+            return Optional.of(change.next());
+        }
+        try {
+            return change.source().get().history(change.current().version(), Long.MAX_VALUE).stream()
+                    .filter(entry -> entry.when().isPresent())
+                    .map(HistoryEntry::revision)
+                    .reduce((earlier, later) -> later);
+        } catch (StoreException unreachable) {
+            return Optional.empty(); // routers that follow the store itself need no record
         }
     }
 
-    private static StoredOwners readStored(Change change, ServerSurvey servers) {
-        OwnerRecords records = read(change, servers);
-        boolean isRefused = change.source().isPresent()
-                && records.isRefusedEdit(change.current(), change.source().get().history());
-        boolean publishes = change.kind() != Change.Kind.MOVE && change.changesRevision();
-        return !isRefused
-                ? StoredOwners.SERVED
-                : publishes && records.areServed(change.after()) ? StoredOwners.UNDONE : StoredOwners.REFUSED;
+    private static boolean replacesDocument(Change change) {
+        return (change.kind() == Change.Kind.APPLY || change.kind() == Change.Kind.ROLLBACK)
+                && change.changesRevision();
     }
 
-    private static OwnerRecords read(Change change, ServerSurvey servers) {
-        List<Node> nodes = Stream.of(change.current(), change.next())
+    private static Stored readStored(Change change, ServerSurvey servers) {
+        Revision stored = change.current();
+        List<HistoryEntry> history =
+                change.source().map(TopologySource::history).orElse(List.of());
+        Optional<Revision> predecessor = OwnerEvidence.predecessorOf(stored, version -> history);
+        List<Node> nodes = nodesOf(Stream.concat(Stream.of(stored, change.next()), predecessor.stream()));
+        OwnerRecords records = read(nodes, servers);
+        if (!records.isRefusedEdit(stored, history)) {
+            boolean mayChangeOwners = !stored.topology().isCache()
+                    && predecessor
+                            .filter(former -> !former.topology()
+                                    .placementFingerprint()
+                                    .equals(stored.topology().placementFingerprint()))
+                            .isPresent();
+            return new Stored(mayChangeOwners && isUnread(nodes, servers) ? Verdict.UNKNOWN : Verdict.SERVED, stored);
+        }
+        return new Stored(
+                replacesDocument(change) && records.areServed(change.after()) ? Verdict.UNDONE : Verdict.REFUSED,
+                predecessor
+                        .filter(former -> records.areServed(former.topology()))
+                        .orElse(change.next()));
+    }
+
+    /** Returns whether Redis servers may be running, and none has answered. */
+    private static boolean isUnread(List<Node> nodes, ServerSurvey servers) {
+        Set<Status> statuses = servers.contact(nodes).values().stream()
+                .map(ServerSurvey.Contact::status)
+                .collect(Collectors.toSet());
+        return !statuses.contains(Status.ANSWERS)
+                && !Set.of(Status.STOPPED, Status.NOT_REDIS).containsAll(statuses);
+    }
+
+    private static List<Node> nodesOf(Stream<Revision> revisions) {
+        return revisions
                 .flatMap(revision -> SeenVersions.nodesToQuery(revision).stream())
                 .toList();
+    }
+
+    private static OwnerRecords read(List<Node> nodes, ServerSurvey servers) {
         return OwnerRecords.read(servers.running(nodes), servers.access().options());
     }
 }

@@ -10,10 +10,13 @@ import dev.clockwise.wire.reply.InfoReply;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -29,9 +32,13 @@ final class ServerSurvey {
 
     private final ServerAccess access;
     private final boolean isForced;
-    private final Map<Check.Probe<?>, Object> factsByProbe = new HashMap<>();
+    private final IdentityHashMap<Change, Map<Check.Probe<?>, Object>> factsByChange = new IdentityHashMap<>();
     private final Map<String, Contact> contacts = new HashMap<>();
     private final Map<String, Optional<SeenVersions.Server>> versions = new HashMap<>();
+    private final Set<String> probed = new HashSet<>();
+
+    /** Whether any node is known to be Redis, so that the others are too. */
+    private boolean isRedisFleet;
 
     /** How a node's server has responded. */
     enum Status {
@@ -42,7 +49,7 @@ final class ServerSurvey {
         STOPPED,
         /** It is paused, unreachable, or its machine is down. */
         SILENT,
-        /** Its address does not name Redis, and no Redis has responded there. */
+        /** It has no Redis address, or no address of its topology names Redis or leads to it. */
         NOT_REDIS,
         /** It is outside the command's {@link ServerAccess.Scope}. */
         NOT_ASKED
@@ -84,6 +91,7 @@ final class ServerSurvey {
 
     @SuppressWarnings("unchecked") // each value is stored under the probe that has returned it
     <T> T read(Check.Probe<T> probe, Change change) {
+        Map<Check.Probe<?>, Object> factsByProbe = factsByChange.computeIfAbsent(change, unused -> new HashMap<>());
         Object known = factsByProbe.get(probe);
         if (known != null) {
             return (T) known;
@@ -95,43 +103,48 @@ final class ServerSurvey {
 
     /** Contacts the nodes concurrently, and returns how each has responded. */
     Map<Node, Contact> contact(Collection<Node> nodes) {
-        List<Node> unknown = nodes.stream()
-                .filter(node -> access.allows(node) && !contacts.containsKey(keyOf(node)))
-                .toList();
-        List<Node> asked = Stream.concat(
-                        unknown.stream().filter(ServerSurvey::namesRedis),
-                        ServerAccess.findListening(unknown.stream()
-                                        .filter(node -> !namesRedis(node))
-                                        .toList())
-                                .stream())
-                .toList();
-        unknown.forEach(node -> contacts.put(keyOf(node), Contact.of(Status.NOT_REDIS, "")));
-        if (!asked.isEmpty()) {
-            try (NodeClientFactory factory = NodeClientFactory.unfenced(
-                    defaults -> access.options().apply(defaults).withReplyTimeout(TIMEOUT))) {
-                Survey<InfoReply> survey =
-                        Survey.collect(asked, node -> factory.newClient(node).info("default"));
-                survey.answers()
-                        .forEach((node, info) -> contacts.put(keyOf(node), new Contact(Status.ANSWERS, info, "")));
-                survey.failures().forEach((node, failure) -> contacts.put(keyOf(node), classify(node, failure)));
-            }
+        List<Node> allowed = nodes.stream().filter(access::allows).toList();
+        isRedisFleet |= nodes.stream().anyMatch(ServerSurvey::namesRedis);
+        if (!isRedisFleet) {
+            List<Node> unprobed =
+                    allowed.stream().filter(node -> probed.add(keyOf(node))).toList();
+            ask(ServerAccess.findListening(unprobed, TIMEOUT));
+        }
+        if (isRedisFleet) {
+            ask(allowed);
         }
         Map<Node, Contact> result = new LinkedHashMap<>();
         nodes.forEach(node -> result.put(
                 node,
-                contacts.getOrDefault(
-                        keyOf(node), Contact.of(namesRedis(node) ? Status.NOT_ASKED : Status.NOT_REDIS, ""))));
+                isRedisFleet && ServerAccess.addressOf(node).isPresent()
+                        ? contacts.getOrDefault(keyOf(node), Contact.of(Status.NOT_ASKED, ""))
+                        : Contact.of(Status.NOT_REDIS, "")));
         return result;
     }
 
-    private static Contact classify(Node node, MoveException failure) {
-        String error = String.valueOf(failure.getMessage());
-        if (!namesRedis(node)) {
-            return Contact.of(REDIS_ERROR.matcher(error).find() ? Status.UNREADABLE : Status.NOT_REDIS, error);
+    private void ask(List<Node> nodes) {
+        List<Node> unknown = nodes.stream()
+                .filter(node -> !contacts.containsKey(keyOf(node)))
+                .toList();
+        if (unknown.isEmpty()) {
+            return;
         }
+        try (NodeClientFactory factory = NodeClientFactory.unfenced(
+                defaults -> access.options().apply(defaults).withReplyTimeout(TIMEOUT))) {
+            Survey<InfoReply> survey =
+                    Survey.collect(unknown, node -> factory.newClient(node).info("default"));
+            survey.answers().forEach((node, info) -> contacts.put(keyOf(node), new Contact(Status.ANSWERS, info, "")));
+            survey.failures().forEach((node, failure) -> contacts.put(keyOf(node), classify(failure)));
+        }
+        isRedisFleet |= contacts.values().stream()
+                .anyMatch(contact -> contact.status() == Status.ANSWERS
+                        || REDIS_ERROR.matcher(contact.error()).find());
+    }
+
+    private static Contact classify(MoveException failure) {
         return Contact.of(
-                failure.isNotListening() ? Status.STOPPED : failure.isRefusal() ? Status.UNREADABLE : Status.SILENT,
-                error);
+                failure.isNotListening() ? Status.STOPPED : failure.isRejection() ? Status.UNREADABLE : Status.SILENT,
+                String.valueOf(failure.getMessage()));
     }
 
     /** Returns the nodes whose servers run. */

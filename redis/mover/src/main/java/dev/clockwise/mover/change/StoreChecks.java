@@ -17,20 +17,20 @@ final class StoreChecks {
     private static final Check.Probe<Versions> VERSIONS = StoreChecks::readVersions;
 
     /** The store is behind the data on the servers. */
-    static final Check<Versions> BEHIND_FENCES = new Check<>(
-            VERSIONS, (change, versions) -> behind(change, versions, versions.seen.ignoringRoutersIf(true)));
+    static final Check<Versions> BEHIND_FENCES =
+            new Check<>(VERSIONS, (change, versions) -> behind(change, versions, versions.seen.withoutRouters()));
 
     /** The store is behind the data or a connected router, which may be dead or belong to another fleet. */
     static final Check<Versions> BEHIND_ROUTERS = new Check<>(
             VERSIONS,
             (change, versions) -> versions.isUnanswered
-                    ? List.of(Problem.silent(NO_ANSWER, ""))
+                    ? List.of(Problem.unchecked(NO_ANSWER, ""))
                     : behind(change, versions, versions.seen));
 
     /** The document skips versions, which is how an outdated backup is forced on a store. */
     static final Check<Versions> SKIPPED_VERSIONS = new Check<>(
             VERSIONS,
-            (change, versions) -> Problem.silent(
+            (change, versions) -> Problem.unchecked(
                             "skipping versions could undo a change, and " + NO_ANSWER,
                             "check the network and the nodes' credentials, see " + Runbook.RESTORE_STORE)
                     .onlyIf(versions.isUnanswered
@@ -91,7 +91,11 @@ final class StoreChecks {
                 seen,
                 stored,
                 seen.servers().isEmpty()
-                        && SeenVersions.nodesToQuery(change.next()).stream().anyMatch(servers.access()::allows));
+                        && SeenVersions.nodesToQuery(change.next()).stream()
+                                // An id without a port is probably a name, and not the host of a server.
+                                .filter(node ->
+                                        node.address() != null || node.id().contains(":"))
+                                .anyMatch(servers.access()::allows));
     }
 
     private static List<Problem> behind(Change change, Versions versions, SeenVersions seen) {

@@ -19,7 +19,6 @@ import dev.clockwise.router.resharding.ClusterReference;
 import dev.clockwise.router.resharding.RecentPlacements;
 import dev.clockwise.wire.reply.InfoReply;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -52,7 +51,10 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
     }
 
     /** Counts the keys. A replicated fleet and a Redis Cluster have their own checks. */
-    static StrandedKeys read(Change change, ServerSurvey servers) {
+    static StrandedKeys read(Change requested, ServerSurvey servers) {
+        Change change = ServedOwnersChecks.findServedIfUndone(requested, servers)
+                .map(requested::withCurrent)
+                .orElse(requested);
         Topology before = change.before();
         Topology after = change.after();
         if (change.current().replication().isPresent()
@@ -61,8 +63,7 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
                 || Stream.of(before, after)
                         .anyMatch(topology -> active(topology).isEmpty())
                 || (before.placementFingerprint().equals(after.placementFingerprint())
-                        && RenamedNodes.readdressed(before, after).isEmpty())
-                || ServedOwnersChecks.undoesEdit(change, servers)) {
+                        && RenamedNodes.readdressed(before, after).isEmpty())) {
             return NONE;
         }
         Map<Node, Contact> contacts = servers.contact(
@@ -101,12 +102,12 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
         private final boolean isCache;
 
         /** An identifier of each node's data, by node id. Nodes with equal identifiers have the same keys. */
-        private final Map<String, String> dataBefore = new HashMap<>();
+        private final Map<String, String> datasetsBefore = new HashMap<>();
 
-        private final Map<String, String> dataAfter = new HashMap<>();
+        private final Map<String, String> datasetsAfter = new HashMap<>();
         private final Set<String> answeringIds = new HashSet<>();
         private final Set<Node> sources = new LinkedHashSet<>();
-        private final Map<String, Node> scannedByData = new LinkedHashMap<>();
+        private final Map<String, Node> scannedByDataset = new LinkedHashMap<>();
 
         Scan(Change change, ServerSurvey servers, Map<Node, Contact> contacts) {
             this.change = change;
@@ -116,8 +117,8 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
             this.after = RecentPlacements.of(change.after());
             this.isCache =
                     change.after().isCache() && (change.before().isCache() || change.kind() != Change.Kind.ROLLBACK);
-            active(change.before()).forEach(node -> dataBefore.put(node.id(), dataOf(node)));
-            active(change.after()).forEach(node -> dataAfter.put(node.id(), dataOf(node)));
+            active(change.before()).forEach(node -> datasetsBefore.put(node.id(), datasetOf(node)));
+            active(change.after()).forEach(node -> datasetsAfter.put(node.id(), datasetOf(node)));
             active(change.before()).stream().filter(this::answers).forEach(node -> answeringIds.add(node.id()));
         }
 
@@ -126,14 +127,15 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
                     NodeClientFactory.unfenced(servers.access().options())) {
                 for (Node node : RenamedNodes.readdressed(change.before(), change.after())) {
                     Node next = change.after().node(node.id()).orElseThrow();
-                    if (answers(node) && (isReplicaPair(node, next) || hasForeignData(factory, node))) {
-                        dataBefore.put(node.id(), dataOf(next));
+                    if (answers(node)
+                            && ((answers(next) && hasReplicated(node, next)) || hasForeignData(factory, node))) {
+                        datasetsBefore.put(node.id(), datasetOf(next));
                     }
                     addFlow(node, next);
                 }
                 addFlowsBetweenNodes();
                 Survey<KeyCensus<Fate>> survey =
-                        Survey.read(factory, scannedByData.values(), client -> count(factory, client));
+                        Survey.read(factory, scannedByDataset.values(), client -> count(factory, client));
                 return new StrandedKeys(
                         List.copyOf(sources),
                         contacts,
@@ -188,19 +190,19 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
                             .orElse(false);
             if (!from.isActive()
                     || (isCache && !mayHaveUnshardedKeys)
-                    || Objects.equals(dataBefore.get(from.id()), dataAfter.get(to.id()))) {
+                    || Objects.equals(datasetsBefore.get(from.id()), datasetsAfter.get(to.id()))) {
                 return;
             }
             sources.add(from);
             if (answers(from)) {
                 Stream.of(from, to)
                         .filter(this::answers)
-                        .forEach(node -> scannedByData.putIfAbsent(dataOf(node), node));
+                        .forEach(node -> scannedByDataset.putIfAbsent(datasetOf(node), node));
             }
         }
 
         private KeyCensus<Fate> count(NodeClientFactory factory, BlockingNodeClient server) {
-            String data = dataOf(server.node());
+            String data = datasetOf(server.node());
             return KeyCensus.take(
                     factory,
                     server,
@@ -215,8 +217,8 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
         private Optional<Fate> fateOf(byte[] key, String data) {
             String from = before.owner(key).id();
             String to = after.owner(key).id();
-            boolean isServed = data.equals(dataBefore.get(from));
-            if (isServed == data.equals(dataAfter.get(to))
+            boolean isServed = data.equals(datasetsBefore.get(from));
+            if (isServed == data.equals(datasetsAfter.get(to))
                     || (isCache && before.isSharded(key, 0, key.length) && after.isSharded(key, 0, key.length))) {
                 return Optional.empty();
             }
@@ -231,7 +233,7 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
         }
 
         /** Prefers the run id, because one server may have several addresses. */
-        private String dataOf(Node node) {
+        private String datasetOf(Node node) {
             return infoOf(node).runId().orElseGet(() -> serverOf(node));
         }
 
@@ -239,16 +241,21 @@ record StrandedKeys(List<Node> sources, Map<Node, Contact> contacts, KeyCensus<F
             return Optional.ofNullable(contacts.get(node)).map(Contact::info).orElse(new InfoReply(Map.of()));
         }
 
-        /** Returns whether one server is, or was until its promotion, a replica of the other. */
-        private boolean isReplicaPair(Node first, Node second) {
-            return !Collections.disjoint(replicationIds(first), replicationIds(second));
+        /** Returns whether the servers are primary and replica, or were until a promotion that lost no write. */
+        private boolean hasReplicated(Node from, Node to) {
+            InfoReply former = infoOf(from);
+            InfoReply next = infoOf(to);
+            String id = former.text("master_replid");
+            return (!id.isEmpty() && id.equals(next.text("master_replid")))
+                    || former.number("master_repl_offset")
+                            < Math.max(forkOffset(next, former), forkOffset(former, next));
         }
 
-        private List<String> replicationIds(Node node) {
-            return Stream.of("master_replid", "master_replid2")
-                    .map(infoOf(node)::text)
-                    .filter(id -> !id.matches("0*"))
-                    .toList();
+        /** Returns the first offset that a promoted replica does not share with its former primary, or 0. */
+        private static long forkOffset(InfoReply promoted, InfoReply primary) {
+            return promoted.text("master_replid2").equals(primary.text("master_replid"))
+                    ? promoted.number("second_repl_offset")
+                    : 0;
         }
 
         /** Returns whether another server has taken the node's address, so that a new address corrects a fault. */

@@ -28,14 +28,16 @@ final class StrandedKeysCheck {
         // If nothing listens at any address, the topology is not in use.
         if (!facts.contacts().values().stream().allMatch(contact -> contact.status() == Status.STOPPED)) {
             findUnchecked(change, facts)
-                    .ifPresent(error -> problems.add(Problem.silent(
+                    .ifPresent(error -> problems.add(Problem.unchecked(
                             "this change moves no keys, and could hide those of a server that cannot be checked ("
                                     + error + ")",
                             "check that server, the network and the nodes' credentials")));
         }
         List<Node> notAsked = facts.sources((node, contact) -> contact.status() == Status.NOT_ASKED);
-        problems.addAll(Problem.note("--ask excludes node " + Problem.listIds(notAsked)
-                        + ", so any keys that this change hides there were not counted")
+        problems.addAll(Problem.unchecked(
+                        "this change moves no keys, and could hide those of node " + Problem.listIds(notAsked)
+                                + ", which --ask excludes",
+                        "use --ask all")
                 .onlyIf(!notAsked.isEmpty()));
         problems.addAll(Problem.note("node " + Problem.listIds(abandoned)
                         + " does not answer, and the keys on its server are abandoned")
@@ -47,6 +49,9 @@ final class StrandedKeysCheck {
     private static Optional<String> findUnchecked(Change change, StrandedKeys facts) {
         // If no server runs, a timeout is more likely a fault of this machine's network.
         boolean reachesFleet = facts.contacts().values().stream().anyMatch(Contact::isRunning);
+        // Without the password, the command can leave no record for the routers that follow a copy of the document.
+        boolean isLockedOut = !facts.sources().isEmpty()
+                && facts.contacts().values().stream().noneMatch(contact -> contact.status() == Status.ANSWERS);
         return facts
                 .sources((node, contact) -> contact.status() == Status.UNREADABLE
                         || (contact.isDead() && hasServerOf(node, change.after()))
@@ -54,6 +59,10 @@ final class StrandedKeysCheck {
                 .stream()
                 .map(node -> facts.contact(node).error())
                 .findFirst()
+                .or(() -> facts.contacts().values().stream()
+                        .filter(contact -> isLockedOut && contact.status() == Status.UNREADABLE)
+                        .map(Contact::error)
+                        .findFirst())
                 .or(() -> facts.scanErrors().stream().findFirst());
     }
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -150,7 +151,7 @@ public record Preflight(
         OnlyCopyCheck onlyCopies =
                 new OnlyCopyCheck(source.name(), history, current, after, participants.targets(), options);
         Predicate<Node> wasInFleet;
-        Survey<ConflictingKeys> conflicts;
+        Survey<StrayKeys> conflicts;
         boolean claimed;
         try (NodeClientFactory clientFactory = NodeClientFactory.open(
                 participants.all(),
@@ -185,16 +186,26 @@ public record Preflight(
             wasInFleet = node ->
                     !identities.unknownServers().contains(MovingKeys.server(node)) && history.wasInFleet(node, current);
             // The checks of a server refuse one that forbids a command, and a cluster must be empty.
-            boolean mayScan = cluster == null && surveys.values().stream().allMatch(ServerFacts::isUsableStandalone);
+            boolean mayScan = surveys.values().stream().allMatch(ServerFacts::isUsableStandalone);
+            StrayKeys.Scanner scanner = new StrayKeys.Scanner(clientFactory, current, moving, onlyCopies);
             conflicts = Survey.read(
                     clientFactory,
-                    mayScan ? participants.targets() : List.of(),
-                    client -> ConflictingKeys.read(
-                            clientFactory, client, moving, participants, onlyCopies, !wasInFleet.test(client.node())));
-            if (!conflicts.failures().isEmpty()) {
-                findings.addAll(SurveyFailure.diagnose(conflicts.failures(), participants, cluster, options));
+                    mayScan && cluster == null ? participants.targets() : List.of(),
+                    client -> scanner.scanTarget(client, !wasInFleet.test(client.node())));
+            List<Node> leaving = scanner.findLeaving(participants.sources()).stream()
+                    .filter(node -> Objects.requireNonNull(surveys.get(MovingKeys.server(node)))
+                            .isUsableStandalone())
+                    .toList();
+            Survey<StrayKeys> leftBehind = Survey.read(clientFactory, leaving, scanner::scanSource);
+            Map<Node, MoveException> failures = new LinkedHashMap<>(conflicts.failures());
+            failures.putAll(leftBehind.failures());
+            if (!failures.isEmpty()) {
+                findings.addAll(SurveyFailure.diagnose(failures, participants, cluster, options));
                 return withoutEstimate(findings);
             }
+            leftBehind
+                    .answers()
+                    .forEach((node, keys) -> keys.checkLeftBehind(node).ifPresent(findings::add));
             claimed = cluster != null
                     && ClusterChecks.readClaim(clientFactory, cluster, history, current.version())
                             .filter(claim -> claim.allowsDeletion(current.topology(), history))

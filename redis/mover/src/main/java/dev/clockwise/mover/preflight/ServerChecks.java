@@ -37,7 +37,7 @@ final class ServerChecks {
     private final List<ServerFacts> sources;
     private final List<ServerFacts> targets;
     private final Predicate<Node> wasInFleet;
-    private final Map<String, ConflictingKeys> conflictsByServer = new HashMap<>();
+    private final Map<String, StrayKeys> conflictsByServer = new HashMap<>();
     private final IntFunction<Optional<String>> dataLossRisk;
     private final List<PreflightFinding> findings = new ArrayList<>();
 
@@ -48,7 +48,7 @@ final class ServerChecks {
             List<ServerFacts> sources,
             List<ServerFacts> targets,
             Predicate<Node> wasInFleet,
-            Map<Node, ConflictingKeys> conflicts,
+            Map<Node, StrayKeys> conflicts,
             IntFunction<Optional<String>> dataLossRisk) {
         this.current = current;
         this.moving = moving;
@@ -287,8 +287,7 @@ final class ServerChecks {
     }
 
     private void checkConflictingKeys(ServerFacts target) {
-        ConflictingKeys conflicts =
-                conflictsByServer.getOrDefault(MovingKeys.server(target.node()), ConflictingKeys.NONE);
+        StrayKeys conflicts = conflictsByServer.getOrDefault(MovingKeys.server(target.node()), StrayKeys.NONE);
         long conflicting = conflicts.census().total();
         String deletes = "the move deletes " + (conflicts.census().isExact() ? "" : "about ")
                 + Formatting.plural(conflicting, "key") + " at " + target;
@@ -308,12 +307,11 @@ final class ServerChecks {
         }
     }
 
-    private static Optional<String> describeOnlyCopies(ConflictingKeys conflicts) {
+    private static Optional<String> describeOnlyCopies(StrayKeys conflicts) {
         return Optional.of(conflicts.census())
-                .filter(census -> census.count(ConflictingKeys.Origin.ONLY_COPY) > 0)
-                .map(census -> "their owners lack " + census.describe(ConflictingKeys.Origin.ONLY_COPY, "key")
-                        + " that no move has left there: list them with clockwise audit, and first copy those that"
-                        + " you need to their owners (docs/reference/audit.md)");
+                .filter(census -> census.count(StrayKeys.Origin.ONLY_COPY) > 0)
+                .map(census -> "their owners lack " + census.describe(StrayKeys.Origin.ONLY_COPY, "key")
+                        + " that no move has left there: " + StrayKeys.REMEDY);
     }
 
     private Optional<ServerFacts> anySource(Predicate<ServerFacts> filter) {

@@ -3,7 +3,6 @@ package dev.clockwise.router.identity;
 import dev.clockwise.Node;
 import dev.clockwise.router.identity.OwnerEvidence.Decision;
 import dev.clockwise.router.identity.OwnerEvidence.Outcome;
-import dev.clockwise.router.identity.OwnerEvidence.Serving;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.EditCheck;
 import dev.clockwise.topology.HistoryEntry;
@@ -16,7 +15,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a manual edit that changes owners: collects the {@link OwnerEvidence}, and words the refusal. Thread-safe. */
+/** Refuses a manual edit that would hide keys: collects the {@link OwnerEvidence}, and words the refusal. Thread-safe. */
 public final class OwnerCheck implements EditCheck {
 
     private final String sourceName;
@@ -49,9 +48,16 @@ public final class OwnerCheck implements EditCheck {
                 || candidate.completes(current)
                 || (followsDirectly
                         && (candidate.topology().equals(current.topology())
-                                || Owners.of(candidate).isSameAs(Owners.of(current))))
+                                || (Owners.of(candidate).isSameAs(Owners.of(current))
+                                        && keepsServers(current, candidate))))
                 || history.since(candidate.version()).stream()
                         .anyMatch(entry -> entry.when().isPresent());
+    }
+
+    private static boolean keepsServers(Revision current, Revision candidate) {
+        return current.topology().nodes().stream()
+                .allMatch(node -> candidate.topology().node(node.id()).stream()
+                        .allMatch(next -> ExpectedIdentities.serverOf(next).equals(ExpectedIdentities.serverOf(node))));
     }
 
     /**
@@ -64,30 +70,45 @@ public final class OwnerCheck implements EditCheck {
         if (candidate.replication().isPresent()) {
             return new Decision(Outcome.ADOPT, null, true);
         }
-        Serving serving = current == null
-                ? null
-                : new Serving(currentRecord.apply(current), current.topology().nodes());
-        List<Node> nodes = new ArrayList<>(candidate.topology().nodes());
-        nodes.addAll(serving == null ? List.of() : serving.nodes());
-        OwnerEvidence evidence = OwnerSurvey.read(nodes, options);
-        Decision decision = evidence.decide(candidate, serving, history);
+        Revision former = current;
+        OwnerEvidence evidence = survey(candidate, current);
+        if (current == null && !evidence.hasReached(candidate)) {
+            former = OwnerEvidence.predecessorOf(candidate, history).orElse(null);
+            evidence = former == null ? evidence : survey(candidate, former);
+        }
+        Decision decision =
+                evidence.decide(candidate, former, current == null ? null : currentRecord.apply(current), history);
         if (decision.outcome() == Outcome.ADOPT || (current == null && decision.outcome() == Outcome.REFUSE_OUTDATED)) {
             return decision;
         }
         if (current != null) {
             history.keep(current);
         }
-        throw refusal(candidate, Objects.requireNonNull(decision.expected()), evidence.hasKeys(), history);
+        String problem = decision.outcome() == Outcome.REFUSE_ADDRESS
+                ? "takes node "
+                        + evidence.findSeparated(candidate, Objects.requireNonNull(former))
+                                .orElseThrow()
+                                .quotedId()
+                        + " off a running server that has its keys"
+                : "changes the owners of keys without moving them, and "
+                        + (evidence.hasKeys() ? "the servers have keys" : "not all servers are known to be empty");
+        throw refusal(candidate, problem, Objects.requireNonNull(decision.expected()), history);
     }
 
-    private RefusedEditException refusal(Revision edit, OwnerRecord expected, boolean hasKeys, Versions history) {
+    private OwnerEvidence survey(Revision candidate, @Nullable Revision former) {
+        List<Node> nodes = new ArrayList<>(candidate.topology().nodes());
+        nodes.addAll(former == null ? List.of() : former.topology().nodes());
+        return OwnerSurvey.read(nodes, options);
+    }
+
+    private RefusedEditException refusal(Revision edit, String effect, OwnerRecord expected, Versions history) {
         Long rollbackVersion = history.since(expected.version()).stream()
-                .filter(entry -> Owners.of(entry.revision()).isSameAs(expected.owners()))
+                .filter(entry -> entry.version() != edit.version()
+                        && Owners.of(entry.revision()).isSameAs(expected.owners()))
                 .map(HistoryEntry::version)
                 .findFirst()
                 .orElse(null);
-        String problem = "version " + edit.version() + " changes the owners of keys without moving them, and "
-                + (hasKeys ? "the servers have keys" : "not all servers are known to be empty")
+        String problem = "version " + edit.version() + " " + effect
                 + (edit.topology().isCache() ? " (\"cache: true\" covers neither unsharded keys nor replicas)" : "");
         String remedy = "restore the document of version " + expected.version()
                 + (rollbackVersion == null

@@ -25,6 +25,8 @@ public final class OwnerEvidence {
         ADOPT,
         /** The document changes owners, and no command has published that change. */
         REFUSE_EDIT,
+        /** The document takes a node off the running server that has its keys, and no command has published that. */
+        REFUSE_ADDRESS,
         /** Routers have served other owners under a later version. */
         REFUSE_OUTDATED
     }
@@ -37,9 +39,6 @@ public final class OwnerEvidence {
      */
     record Decision(Outcome outcome, @Nullable OwnerRecord expected, boolean conclusive) {}
 
-    /** What a running router serves, which it knows even if no server has a record. */
-    record Serving(OwnerRecord record, List<Node> nodes) {}
-
     private final Map<Node, ServerIdentity> answers;
     private final Map<String, ServerIdentity> answersByServer = new HashMap<>();
 
@@ -48,9 +47,30 @@ public final class OwnerEvidence {
         answers.forEach((node, identity) -> answersByServer.put(ExpectedIdentities.serverOf(node), identity));
     }
 
+    /** Returns the revision that a manual edit has replaced, if the document is one and the history has it. */
+    public static Optional<Revision> predecessorOf(Revision document, Versions history) {
+        long version = document.version();
+        if (history.since(version).stream()
+                .anyMatch(entry -> entry.version() == version && entry.when().isPresent())) {
+            return Optional.empty();
+        }
+        return history.since(0).stream()
+                .map(HistoryEntry::revision)
+                .filter(revision -> revision.version() < version)
+                .max(Comparator.comparingLong(Revision::version));
+    }
+
     /** Returns whether a starting router would refuse to serve the stored document. */
     public boolean refuses(Revision stored, List<HistoryEntry> history) {
-        return decide(stored, null, version -> history).outcome() != Outcome.ADOPT;
+        Versions versions = version -> history;
+        Revision former = predecessorOf(stored, versions).orElse(null);
+        return decide(stored, former, null, versions).outcome() != Outcome.ADOPT;
+    }
+
+    /** Returns whether routers have served the document's version or a later one. */
+    boolean hasReached(Revision document) {
+        return served(OwnerRecord.of(document))
+                .anyMatch(record -> !record.provisional() && record.version() >= document.version());
     }
 
     /** Returns whether routers have served this fleet, and its newest record has the topology's owners. */
@@ -62,13 +82,19 @@ public final class OwnerEvidence {
                 .isPresent();
     }
 
-    /** Compares a document with the owners that were last served or, up to its own version, published. */
-    Decision decide(Revision document, @Nullable Serving serving, Versions history) {
+    /**
+     * Compares a document with the owners that were last served or, up to its own version, published.
+     *
+     * @param former the revision that the document replaces, if it is known
+     * @param serving the record of what a running router serves, which it knows even if no server has that record
+     */
+    Decision decide(Revision document, @Nullable Revision former, @Nullable OwnerRecord serving, Versions history) {
         OwnerRecord own = OwnerRecord.of(document);
-        Stream<OwnerRecord> known = Stream.ofNullable(serving)
-                .map(Serving::record)
-                .filter(record -> record.owners().nodeCount() > 0);
-        OwnerRecord served = newest(Stream.concat(served(own), known), own).orElse(null);
+        Stream<OwnerRecord> known =
+                Stream.ofNullable(serving).filter(record -> record.owners().nodeCount() > 0);
+        OwnerRecord served = newest(Stream.concat(served(own), known), own)
+                .or(() -> newest(servedUnderOtherIds(own), own))
+                .orElse(null);
         boolean allAnswered = document.topology().nodes().stream()
                 .filter(Node::isActive)
                 .allMatch(node -> answersByServer.containsKey(ExpectedIdentities.serverOf(node)));
@@ -84,12 +110,41 @@ public final class OwnerEvidence {
                 served,
                 Stream.concat(published(own), recorded).filter(record -> record.version() <= own.version()),
                 own);
-        boolean allowed = expected.owners().isSameAs(own.owners())
+        boolean keepsOwners = expected.owners().isSameAs(own.owners())
                 || (document.topology().isCache()
-                        && expected.owners().uncached().equals(own.owners().uncached()))
-                || areAllEmpty(document, serving, served);
-        Outcome refusal = expected.version() > own.version() ? Outcome.REFUSE_OUTDATED : Outcome.REFUSE_EDIT;
-        return new Decision(allowed ? Outcome.ADOPT : refusal, expected, allAnswered || !served.provisional());
+                        && expected.owners().uncached().equals(own.owners().uncached()));
+        Outcome outcome = Outcome.ADOPT;
+        if (!keepsOwners && !areAllEmpty(document, former, served)) {
+            outcome = expected.version() > own.version() ? Outcome.REFUSE_OUTDATED : Outcome.REFUSE_EDIT;
+        } else if (former != null
+                && former.version() >= expected.version()
+                && findSeparated(document, former).isPresent()) {
+            outcome = Outcome.REFUSE_ADDRESS;
+        }
+        return new Decision(outcome, expected, allAnswered || !served.provisional());
+    }
+
+    /**
+     * Returns a node whose former server still has its keys, while the document's address leads neither to that server
+     * nor to a copy of it.
+     */
+    Optional<Node> findSeparated(Revision document, Revision former) {
+        Topology topology = document.topology();
+        return former.topology().nodes().stream()
+                .filter(node -> !topology.isCache()
+                        || topology.sharding()
+                                .filter(sharding -> sharding.unshardedNode().equals(node.id()))
+                                .isPresent())
+                .filter(node -> node.isActive() && hasRecord(node) && !isEmpty(node))
+                .filter(node -> topology.node(node.id())
+                        .filter(next -> !hasRecord(next))
+                        .isPresent())
+                .findFirst();
+    }
+
+    private boolean hasRecord(Node node) {
+        ServerIdentity identity = answersByServer.get(ExpectedIdentities.serverOf(node));
+        return identity != null && OwnerRecord.servedIn(identity, node).isPresent();
     }
 
     private static OwnerRecord withLaterPublish(OwnerRecord served, Stream<OwnerRecord> published, OwnerRecord own) {
@@ -110,6 +165,15 @@ public final class OwnerEvidence {
                         .stream());
     }
 
+    /** Finds the records from before an edit that renames every node. An independent fleet starts at version 1. */
+    private Stream<OwnerRecord> servedUnderOtherIds(OwnerRecord own) {
+        return answers.values().stream()
+                .filter(identity -> identity.keys() > 0)
+                .flatMap(identity -> OwnerRecord.allServedIn(identity)
+                        .filter(record ->
+                                record.version() < own.version() && !record.isOfOtherFleetThan(own.scope(), identity)));
+    }
+
     private Stream<OwnerRecord> published(OwnerRecord own) {
         return answers.entrySet().stream()
                 .flatMap(answer -> OwnerRecord.publishedIn(answer.getValue(), answer.getKey()).values().stream()
@@ -117,17 +181,13 @@ public final class OwnerEvidence {
     }
 
     /** The document does not list the nodes that it removes, so the former nodes must be known or counted. */
-    private boolean areAllEmpty(Revision document, @Nullable Serving serving, OwnerRecord served) {
-        List<Node> withRecord = answers.entrySet().stream()
-                .filter(answer ->
-                        OwnerRecord.servedIn(answer.getValue(), answer.getKey()).isPresent())
-                .map(Map.Entry::getKey)
-                .toList();
-        List<Node> former =
-                serving != null && serving.record().owners().isSameAs(served.owners()) ? serving.nodes() : withRecord;
-        return former.stream().map(Node::id).distinct().count()
+    private boolean areAllEmpty(Revision document, @Nullable Revision former, OwnerRecord served) {
+        List<Node> formerNodes = former != null && Owners.of(former).isSameAs(served.owners())
+                ? former.topology().nodes()
+                : answers.keySet().stream().filter(this::hasRecord).toList();
+        return formerNodes.stream().map(Node::id).distinct().count()
                         >= served.owners().nodeCount()
-                && Stream.concat(former.stream(), document.topology().nodes().stream())
+                && Stream.concat(formerNodes.stream(), document.topology().nodes().stream())
                         .allMatch(this::isEmpty);
     }
 

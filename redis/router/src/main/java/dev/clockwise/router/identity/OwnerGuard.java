@@ -3,7 +3,6 @@ package dev.clockwise.router.identity;
 import dev.clockwise.Node;
 import dev.clockwise.router.identity.OwnerEvidence.Decision;
 import dev.clockwise.router.identity.OwnerEvidence.Outcome;
-import dev.clockwise.router.identity.OwnerEvidence.Serving;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.RefusedEditException;
 import dev.clockwise.topology.Subscription;
@@ -28,6 +27,10 @@ import org.slf4j.LoggerFactory;
  * Keeps one router from serving owners that a manual edit has changed. It applies the {@link OwnerCheck} to the
  * router's first document and to its source, compares each server's records with the document in the first handshake,
  * and maintains the record of what the router serves. It does nothing for a source that cannot be edited. Thread-safe.
+ *
+ * <p>A router that starts while servers are silent is <i>unconfirmed</i>, because one of them may contradict its
+ * document. It serves keys, but writes provisional records, which yield to all others. It is confirmed once it has seen
+ * a record that is not provisional, or has heard from every server.
  */
 public final class OwnerGuard implements AutoCloseable {
 
@@ -73,7 +76,7 @@ public final class OwnerGuard implements AutoCloseable {
     }
 
     /**
-     * Checks the router's first document. Blocks for up to three seconds.
+     * Checks the router's first document. Blocks for a few seconds if a server is silent.
      *
      * @throws RefusedEditException if it is refused
      */
@@ -107,8 +110,9 @@ public final class OwnerGuard implements AutoCloseable {
         if (subscription == null || !isFirstContact) {
             return Optional.empty();
         }
-        Serving serving = confirmed ? new Serving(claimOf(revision), List.of()) : null;
-        Decision decision = new OwnerEvidence(Map.of(node, identity)).decide(revision, serving, version -> List.of());
+        OwnerRecord serving = confirmed ? claimOf(revision) : null;
+        Decision decision =
+                new OwnerEvidence(Map.of(node, identity)).decide(revision, null, serving, version -> List.of());
         if (decision.outcome() == Outcome.ADOPT) {
             if (serving == null) {
                 learn(decision);

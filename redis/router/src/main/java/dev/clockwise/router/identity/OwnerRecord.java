@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The owners of one topology version, as stored in a server's {@link Mark}. The field {@code served ID} has the latest
@@ -24,6 +25,7 @@ record OwnerRecord(long version, Owners owners, String scope, boolean provisiona
             Comparator.comparing((OwnerRecord record) -> !record.provisional).thenComparingLong(OwnerRecord::version);
 
     private static final Pattern VALUE = Pattern.compile("(\\d{1,19}) (\\S+) (\\S+) (\\d{1,9}) (\\S+)( provisional)?");
+    private static final String SERVED_PREFIX = "served ";
     private static final String PUBLISHED_PREFIX = "published ";
 
     static OwnerRecord of(Revision revision) {
@@ -32,7 +34,7 @@ record OwnerRecord(long version, Owners owners, String scope, boolean provisiona
     }
 
     static String servedField(Node node) {
-        return "served " + node.id();
+        return SERVED_PREFIX + node.id();
     }
 
     String publishedField(Node node) {
@@ -41,6 +43,13 @@ record OwnerRecord(long version, Owners owners, String scope, boolean provisiona
 
     static Optional<OwnerRecord> servedIn(ServerIdentity identity, Node node) {
         return parse(identity.field(servedField(node)));
+    }
+
+    /** Returns the served records of all nodes that the server has had. */
+    static Stream<OwnerRecord> allServedIn(ServerIdentity identity) {
+        return identity.fields().entrySet().stream()
+                .filter(field -> field.getKey().startsWith(SERVED_PREFIX))
+                .flatMap(field -> parse(field.getValue()).stream());
     }
 
     /** Returns the node's published records, by field. */

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,15 @@ public final class OwnerSurvey {
 
     private static Mark withPublished(ServerIdentity identity, Node node, OwnerRecord record) {
         Mark mark = new Mark(identity);
+        // A store that was rebuilt may continue at a version that routers have already served.
+        Optional<OwnerRecord> overtaking = OwnerRecord.servedIn(identity, node)
+                .filter(served ->
+                        served.version() >= record.version() && !served.isOfOtherFleetThan(record.scope(), identity));
+        if (overtaking.isPresent() && !overtaking.get().owners().isSameAs(record.owners())) {
+            mark.set(OwnerRecord.servedField(node), record.value());
+        } else if (overtaking.isPresent() && !overtaking.get().provisional()) {
+            return mark;
+        }
         mark.set(record.publishedField(node), record.value());
         OwnerRecord.publishedIn(identity, node).values().stream()
                 .filter(other -> other.version() != record.version())
@@ -71,12 +81,6 @@ public final class OwnerSurvey {
                         .reversed())
                 .skip(MAX_PUBLISHED_RECORDS - 1)
                 .forEach(other -> mark.remove(other.publishedField(node)));
-        // A store that was rebuilt may continue at a version that routers have already served.
-        OwnerRecord.servedIn(identity, node)
-                .filter(served -> served.version() >= record.version()
-                        && !served.owners().isSameAs(record.owners())
-                        && !served.isOfOtherFleetThan(record.scope(), identity))
-                .ifPresent(served -> mark.set(OwnerRecord.servedField(node), record.value()));
         return mark;
     }
 

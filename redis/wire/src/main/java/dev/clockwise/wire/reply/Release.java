@@ -11,7 +11,9 @@ public final class Release {
     /** The major and minor version that has {@link #LEVEL}. */
     public static final String CURRENT = "2.0";
 
-    private static final int LEVEL = 5;
+    /** The level of this release. */
+    public static final int LEVEL = 5;
+
     private static final Pattern PROCESS_NAME = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
 
     private Release() {}
@@ -21,9 +23,9 @@ public final class Release {
         return name + "/f" + LEVEL + "/" + processId;
     }
 
-    /** Returns by how many releases a process is ahead of this one: 0 for this release, and -1 for the previous one. */
-    public static int compareToCurrent(String processName) {
+    /** Returns the level that a process announces, or 0 if it announces none. */
+    public static int levelOf(String processName) {
         Matcher announced = PROCESS_NAME.matcher(processName);
-        return announced.matches() ? Integer.parseInt(announced.group(1)) - LEVEL : -LEVEL;
+        return announced.matches() ? Integer.parseInt(announced.group(1)) : 0;
     }
 }

@@ -414,7 +414,7 @@ public final class HealthHeadlines {
         return headline(
                 "store",
                 "An edit of the topology was refused.",
-                "It changes the owners of keys without moving them. Restore the previous document"
+                "It sends keys to other servers without moving them. Restore the previous document"
                         + (command.isEmpty() ? "" : ", or roll back to it")
                         + ". Then make the change with a command, as in " + RefusedEditException.GUIDE + ".",
                 command);
