@@ -83,7 +83,8 @@ class AcceptCommandTest {
 
         operator.run(0, "accept a --yes");
         await().until(() -> status(router).code() == 0);
-        operator.run(0, "move --remove a --yes");
+        assertThat(operator.run(1, "move --remove a --yes").text()).contains("keys behind at node");
+        operator.run(0, "move --remove a --yes --force");
     }
 
     @Test

@@ -157,7 +157,7 @@ class DatabasesCommandTest {
         Node small = fleet.startNode("small", "--databases", "2");
         String replace = "plan --apply --replace b=" + small.address();
         assertThat(operator.run(2, replace).err()).contains("refuses SELECT 15");
-        operator.run(0, replace + " --ask none");
+        operator.run(0, replace + " --ask none --force");
         assertThat(CommandRun.expecting(
                                 2,
                                 "topology apply " + fleet.topologyFile() + " -t "

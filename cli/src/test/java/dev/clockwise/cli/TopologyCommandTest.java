@@ -29,8 +29,11 @@ import tools.jackson.databind.JsonNode;
 /** In the commands, STORE stands for the store, and ~ for the folder of the test. */
 class TopologyCommandTest {
     private static final String SECRET = "s3cret";
+
+    /** A cache, so that a change of owners needs no servers. */
     private static final String TWO_NODES =
-            "clockwise: 1\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
+            "clockwise: 1\ncache: true\nnodes: [{ id: a, address: 'redis://:" + SECRET + "@a.example' }, { id: b }]\n";
+
     private static final String EMBEDDED = "clockwise: 1\nnodes: [{ id: a, address: embedded }]\n";
 
     private final Path folder;

@@ -23,8 +23,10 @@ class TypedFlagsTest {
     @TempDir
     Path folder;
 
+    /** Writes the document of a cache, so that a change needs no servers. */
     private Path document(String nodes) throws IOException {
-        return Files.writeString(Files.createTempFile(folder, "t", ".yaml"), "clockwise: 1\nnodes: [" + nodes + "]\n");
+        return Files.writeString(
+                Files.createTempFile(folder, "t", ".yaml"), "clockwise: 1\ncache: true\nnodes: [" + nodes + "]\n");
     }
 
     private static CommandRun apply(Path file, String... change) {
@@ -37,7 +39,7 @@ class TypedFlagsTest {
         Path file = document(nodes);
         CommandRun run = apply(file, change);
         assertThat(run.code()).as(run.err()).isZero();
-        return TopologyDocument.read(file).withEpoch(1);
+        return TopologyDocument.read(file).withEpoch(1).withCache(false);
     }
 
     @ParameterizedTest

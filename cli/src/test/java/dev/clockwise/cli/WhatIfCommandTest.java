@@ -89,7 +89,8 @@ class WhatIfCommandTest {
         JsonNode plan = router.json("/page/whatif?change=remove&node=b");
         assertThat(note(plan)).contains("abandons", "Wait for its Sentinels").doesNotContain("bring");
         run(2, plan, " --yes");
-        CommandRun.expecting(0, note(plan).replaceFirst(".*: clockwise ", ""));
+        // The scope loopback excludes Sentinels, but this one's address is the test's own.
+        CommandRun.expecting(0, note(plan).replaceFirst(".*: clockwise ", "") + " --ask all");
     }
 
     @Test

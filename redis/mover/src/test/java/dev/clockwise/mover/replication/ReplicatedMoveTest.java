@@ -101,7 +101,7 @@ class ReplicatedMoveTest {
             assertThat(fleet.callNode(id, "KEYS clockwise:replication:*")).isEqualTo("*0\r\n");
             assertThat(fleet.callNode(id, "HKEYS clockwise:replication").lines())
                     .as("only the server's mark may remain")
-                    .allMatch(line -> line.matches("([*$]|fleet |node ).*"));
+                    .allMatch(line -> line.matches("([*$]|fleet |node |served ).*"));
         }
     }
 
