@@ -178,6 +178,9 @@ class SmallMemoryTest {
         ports.addAll(FreePorts.take(5));
         topology = Topology.of(topology.rule(), TestFleet.nodes(ports));
         router.close();
+        try (TestClient direct = serverA.connect()) {
+            direct.call("FLUSHALL"); // the new topology would otherwise count as an edit of the first one
+        }
         router = new SmallRouter(
                 Files.createDirectory(fleet.folder().resolve("reroute")),
                 topology,
