@@ -158,7 +158,7 @@ class RehearsalTest {
     void moveStopsAndPrintsACommandThatWorks() throws Exception {
         TestClient client = startRouter("");
         List<List<String>> commands = List.of(
-                List.of("EVAL", "return 'hunter'", "2", "a:qwertyuiop", "a:4f9c81d2"),
+                List.of("EVAL", "return 'hunter'", "2", "a:qwertyuiop", "a:z4f9c81d"),
                 List.of("SUNION", "a:7", "b:{a:7}"),
                 List.of("SUNION", "My App:1", "\u00012"));
         for (List<String> command : commands) {
@@ -170,8 +170,8 @@ class RehearsalTest {
                 .text();
         assertThat(status)
                 .contains("HEALTHY", "rehearsal: traffic checked since 20", "EVAL", " a:… ", "{ hex: 01 }… My App:…")
-                .doesNotContain("hunter", "qwe", "4f9");
-        assertThat(server.call("HGETALL " + ReservedKeys.REHEARSAL)).doesNotContain("hunter", "qwe", "4f9");
+                .doesNotContain("hunter", "qwe", "z4f");
+        assertThat(server.call("HGETALL " + ReservedKeys.REHEARSAL)).doesNotContain("hunter", "qwe", "z4f");
         assertThat(client.call("KEYS *") + client.call("DBSIZE")).isEqualTo("*0\r\n:0\r\n");
         assertThat(client.call("DEL " + ReservedKeys.REHEARSAL)).contains("is reserved for the records");
 
