@@ -234,11 +234,20 @@ final class ReplicatedMove implements Cutover.Copy {
                 .check(client)
                 .thenCompose(verdict -> verdict.status() != Verdict.Status.VERIFIED
                                 || verdict.identity().incarnation().isEmpty()
+                                || isIdentifiedOnlyByState(verdict, stable)
                         ? CompletableFuture.completedFuture(null)
                         : client.execute(
                                 "UNLINK",
                                 ReservedKeys.ALL.stream()
                                         .filter(key -> key.startsWith(ReservedKeys.REPLICATION))
                                         .toList()));
+    }
+
+    /** Routers may not have seen a restarted server yet, and it has no mark, so they need its lineage to verify it. */
+    private static boolean isIdentifiedOnlyByState(Verdict verdict, Revision stable) {
+        return !verdict.identity().hasCurrentIncarnation()
+                && active(stable.topology())
+                        .map(MovingKeys::server)
+                        .anyMatch(MovingKeys.server(verdict.node())::equals);
     }
 }

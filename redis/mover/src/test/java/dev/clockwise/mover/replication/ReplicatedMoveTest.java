@@ -8,12 +8,14 @@ import static dev.clockwise.testkit.Waits.until;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.local.RedisBinary;
 import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.MoveOptions;
+import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.testing.ReplicatedRouter;
@@ -27,6 +29,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,6 +38,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves of a replicated fleet on real servers. */
 @Tag("long")
@@ -165,6 +171,45 @@ class ReplicatedMoveTest {
                             .problem())
                     .isNull();
         }
+        router.assertPlaced(KEYS, "v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void serverThatCrashesWhileReplicationBeginsIsVerifiedByItsData(boolean returnsBeforeCleanup, @TempDir Path data)
+            throws Exception {
+        ReplicatedRouter router = fleet.startReplicated(3, 1);
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        router.fill(KEYS, "v");
+        until(() -> fleet.callNode("a", "HVALS clockwise:replication").contains("confirmed"));
+        MoveListener crashingListener = new MoveListener() {
+            @Override
+            public void onStep(Step step) {
+                assertDoesNotThrow(() -> {
+                    if (step == Step.COPY) {
+                        fleet.snapshot("a", data);
+                        fleet.kill("a");
+                        until(() -> source.current().next().isEmpty());
+                    } else if (step == Step.REMOVE && returnsBeforeCleanup) {
+                        fleet.restart("a", "--dir", data.toString());
+                    }
+                });
+            }
+        };
+        Topology before = source.current().topology();
+        try (Mover mover = Mover.open(source, MoveOptions.of("test").withListener(crashingListener))) {
+            assertThat(mover.replicate(before, before.withReplicas(2)).status())
+                    .isEqualTo(MoveOutcome.Status.CANCELLED);
+        }
+        if (!returnsBeforeCleanup) {
+            fleet.restart("a", "--dir", data.toString());
+        }
+
+        TestClient client = router.openClient();
+        until(() -> client.call("DBSIZE").startsWith(":"));
+        until(() -> fleet.callNode("a", "HKEYS clockwise:replication").matches("(?s).*(fleet |unverified).*"));
+        assertThat(fleet.callNode("a", "HKEYS clockwise:replication")).doesNotContain("unverified");
+        move(router, topology -> topology.withReplicas(2));
         router.assertPlaced(KEYS, "v");
     }
 

@@ -21,8 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IdentityVerifier {
 
+    /** A node's id and its address without credentials, which may change while the server stays the same. */
+    private record NodeKey(String id, String server) {
+        static NodeKey of(Node node) {
+            return new NodeKey(node.id(), ExpectedIdentities.serverOf(node));
+        }
+    }
+
     private final FleetIds fleetIds;
-    private final Map<List<String>, Observation> observations = new HashMap<>();
+    private final Map<NodeKey, Observation> observations = new HashMap<>();
+    private final Map<NodeKey, String> lastIncarnations = new HashMap<>();
     private @Nullable ExpectedIdentities latest;
     private boolean fleetHasMarks;
 
@@ -60,15 +68,24 @@ public final class IdentityVerifier {
     /** Checks a server, and changes nothing. See {@link Evidence} for {@code wasInFleet}. */
     public synchronized Verdict check(
             Revision revision, Node node, ServerIdentity identity, boolean wasInFleet, Purpose purpose) {
-        Observation last = observations.get(keyOf(node));
-        return new Evidence(expected(revision), node, identity, last, fleetIds.all(), fleetHasMarks, wasInFleet)
+        Observation last = observations.get(NodeKey.of(node));
+        String lastIncarnation = lastIncarnations.getOrDefault(NodeKey.of(node), "");
+        return new Evidence(
+                        expected(revision),
+                        node,
+                        identity,
+                        last,
+                        lastIncarnation,
+                        fleetIds.all(),
+                        fleetHasMarks,
+                        wasInFleet)
                 .decide(purpose);
     }
 
     /** Records that the server is now used for its node. */
     public synchronized void record(Revision revision, Verdict verdict) {
         ExpectedIdentities expected = expected(revision);
-        Observation last = observations.put(keyOf(verdict.node()), new Observation(verdict, expected));
+        Observation last = observations.put(NodeKey.of(verdict.node()), new Observation(verdict, expected));
         ServerIdentity identity = verdict.identity();
         List<String> ids = expected.fleetIdsIn(identity);
         if (verdict.status() == Status.VERIFIED) {
@@ -85,7 +102,7 @@ public final class IdentityVerifier {
 
     /** Returns the verdict that was last recorded for the node at its present address. */
     public synchronized Optional<Verdict> lastVerdict(Node node) {
-        return Optional.ofNullable(observations.get(keyOf(node))).map(Observation::verdict);
+        return Optional.ofNullable(observations.get(NodeKey.of(node))).map(Observation::verdict);
     }
 
     FleetIds fleetIds() {
@@ -96,17 +113,14 @@ public final class IdentityVerifier {
     public synchronized void retainNodesOf(Revision revision) {
         ExpectedIdentities expected = expected(revision);
         observations.values().removeIf(last -> !expected.has(last.verdict().node()));
+        lastIncarnations.keySet().removeIf(key -> !expected.servers().contains(key.server()));
     }
 
     synchronized ExpectedIdentities expected(Revision revision) {
         if (latest == null || !latest.revision().equals(revision)) {
             latest = new ExpectedIdentities(revision);
+            latest.members().forEach((member, node) -> lastIncarnations.put(NodeKey.of(node), member.incarnation()));
         }
         return latest;
-    }
-
-    /** Returns the id and the address without credentials, which may change while the server stays the same. */
-    private static List<String> keyOf(Node node) {
-        return List.of(node.id(), ExpectedIdentities.serverOf(node));
     }
 }

@@ -65,6 +65,11 @@ class IdentityRulesTest {
                     revision =
                             Revision.of(9, topology).withReplication(Optional.of(Replication.of(topology, 2, members)));
                 }
+                case "replication-ended" -> {
+                    verifier.retainNodesOf(revision);
+                    revision = Revision.of(10, TOPOLOGY);
+                    verifier.retainNodesOf(revision);
+                }
                 case "target" -> {
                     node = TARGET;
                     initial = false;
