@@ -228,13 +228,16 @@ final class ReplicatedMove implements Cutover.Copy {
         }
     }
 
-    /** Deletes one server's state, unless another server, or a current member, has taken its address. */
+    /**
+     * Deletes one server's state, unless another server, or a current member, has taken its address. A restarted server
+     * that stays in the topology keeps its state: it may have no mark yet, so routers need its lineage to verify it.
+     */
     private static CompletableFuture<?> deleteReplicationState(MoveJob job, AsyncNodeClient client, Revision stable) {
         return new ServerIdentities(job.identityVerifier(), stable, job.source()::history)
                 .check(client)
                 .thenCompose(verdict -> verdict.status() != Verdict.Status.VERIFIED
                                 || verdict.identity().incarnation().isEmpty()
-                                || isIdentifiedOnlyByState(verdict, stable)
+                                || hasRestartedAndStays(verdict, stable)
                         ? CompletableFuture.completedFuture(null)
                         : client.execute(
                                 "UNLINK",
@@ -243,8 +246,7 @@ final class ReplicatedMove implements Cutover.Copy {
                                         .toList()));
     }
 
-    /** Routers may not have seen a restarted server yet, and it has no mark, so they need its lineage to verify it. */
-    private static boolean isIdentifiedOnlyByState(Verdict verdict, Revision stable) {
+    private static boolean hasRestartedAndStays(Verdict verdict, Revision stable) {
         return !verdict.identity().hasCurrentIncarnation()
                 && active(stable.topology())
                         .map(MovingKeys::server)

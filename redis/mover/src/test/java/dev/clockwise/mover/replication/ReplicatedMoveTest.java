@@ -214,6 +214,32 @@ class ReplicatedMoveTest {
     }
 
     @Test
+    void deadServerThatReturnsDuringItsRemovalKeepsItsIdentityWithItsKeys(@TempDir Path data) throws Exception {
+        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        router.fill(KEYS, "v");
+        fleet.snapshot("c", data);
+        fleet.kill("c");
+        router.awaitState("c", Member.State.OUT_OF_SYNC);
+        MoveListener restartingListener = new MoveListener() {
+            @Override
+            public void onStep(Step step) {
+                if (step == Step.REMOVE) {
+                    assertDoesNotThrow(() -> fleet.restart("c", "--dir", data.toString()));
+                }
+            }
+        };
+        Topology before = source.current().topology();
+        try (Mover mover = Mover.open(source, MoveOptions.of("test").withListener(restartingListener))) {
+            assertThat(mover.replicate(before, before.minus("c")).problem()).isNull();
+        }
+        assertThat(fleet.callNode("c", "HKEYS clockwise:replication")).contains("incarnation");
+
+        move(router, topology -> before);
+        router.assertPlaced(KEYS, "v");
+    }
+
+    @Test
     void aChangeOfHoldersWithoutAMoveIsRefused() throws Exception {
         ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
         Revision current = router.revision();

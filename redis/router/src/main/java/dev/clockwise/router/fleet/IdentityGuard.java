@@ -300,7 +300,7 @@ public final class IdentityGuard {
 
     /** Forgets the nodes that have left the topology or changed their addresses. */
     void onTableAccepted(RoutingTable table) {
-        verifier.retainNodesOf(table.revision());
+        verifier.onRevisionServed(table.revision());
         lastUsedById.keySet().removeIf(id -> table.topology().node(id).isEmpty() && !table.isMoving());
         replacements.keySet().removeIf(endpoint -> !table.has(endpoint));
         deniedAtNanos.keySet().removeIf(endpoint -> !table.has(endpoint));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that is known about the server at a node's address, and the verdict that follows from it. Immutable.
  *
- * @param lastIncarnation the node's incarnation in the last replicated revision that this process has seen, or empty
+ * @param lastIncarnation the node's incarnation in the last replicated revision that this router has served, or empty
  * @param fleetHasMarks whether other servers were marked before this process started
  * @param wasInFleet for a router, whether it started with this address; for a command, whether the history has a member
  *     with the server's lineage
@@ -61,8 +61,8 @@ record Evidence(
     }
 
     private Status statusByMark(Purpose purpose) {
-        // A server that was down when replication ended has an incarnation instead of a mark.
         if (identity.isEmpty()
+                // A server that was down when replication ended or was cancelled has an incarnation instead of a mark.
                 || identity.hasLineageOf(lastIncarnation)
                 || matchesLastVerified()
                 || hasKnownFleetId()

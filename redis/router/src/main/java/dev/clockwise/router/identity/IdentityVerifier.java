@@ -109,17 +109,20 @@ public final class IdentityVerifier {
         return fleetIds;
     }
 
-    /** Forgets the nodes that a revision no longer has at their former addresses. */
-    public synchronized void retainNodesOf(Revision revision) {
+    /**
+     * Called for each revision that a router serves. Remembers its incarnations, and forgets the nodes that it no longer
+     * has at their former addresses.
+     */
+    public synchronized void onRevisionServed(Revision revision) {
         ExpectedIdentities expected = expected(revision);
         observations.values().removeIf(last -> !expected.has(last.verdict().node()));
         lastIncarnations.keySet().removeIf(key -> !expected.servers().contains(key.server()));
+        expected.members().forEach((member, node) -> lastIncarnations.put(NodeKey.of(node), member.incarnation()));
     }
 
     synchronized ExpectedIdentities expected(Revision revision) {
         if (latest == null || !latest.revision().equals(revision)) {
             latest = new ExpectedIdentities(revision);
-            latest.members().forEach((member, node) -> lastIncarnations.put(NodeKey.of(node), member.incarnation()));
         }
         return latest;
     }

@@ -66,9 +66,9 @@ class IdentityRulesTest {
                             Revision.of(9, topology).withReplication(Optional.of(Replication.of(topology, 2, members)));
                 }
                 case "replication-ended" -> {
-                    verifier.retainNodesOf(revision);
+                    verifier.onRevisionServed(revision);
                     revision = Revision.of(10, TOPOLOGY);
-                    verifier.retainNodesOf(revision);
+                    verifier.onRevisionServed(revision);
                 }
                 case "target" -> {
                     node = TARGET;
