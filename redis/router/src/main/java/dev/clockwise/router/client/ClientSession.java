@@ -243,8 +243,8 @@ public final class ClientSession {
     }
 
     /**
-     * Takes ownership of a reply that has arrived. Returns the reply, its spooled copy, or an error if it is too large.
-     * Returns null if the reply was dropped, because its request was postponed or the client was disconnected.
+     * Takes ownership of a reply that has arrived. Returns the reply or its spooled copy. Returns null if the reply
+     * was dropped, because its request was postponed or the client was disconnected.
      */
     @Nullable
     ByteBuf admitReply(PendingReply pending, ByteBuf reply) {
@@ -259,9 +259,6 @@ public final class ClientSession {
             reply.release();
         } else if (bytes < MemoryBudget.GRANULARITY_BYTES) {
             admitted = reply;
-        } else if (bytes > loop.memory().maxReplyBytes()) {
-            reply.release();
-            admitted = loop.memory().replyTooLargeError().encode();
         } else {
             admitted = memory.store(reply, !isDeliverable(pending));
         }
