@@ -99,9 +99,6 @@ final class AssessNotes {
                     "Plain batches need \"transactions: split\". A transaction without WATCH is then atomic only within each node:"
                             + " clients can see it half applied, and a node failure can leave it so.");
         }
-        if (traffic.requirements().needsExactSubscribers()) {
-            notes.add("PUBSUB NUMSUB needs \"subscribers: exact\", which uses node connections for each subscriber.");
-        }
         notes.add(
                 "A sample can miss rare commands, such as those of a nightly job. A router with one node records them: see docs/reference/rehearsal.md.");
         return notes;

@@ -196,7 +196,7 @@ record AssessReport(
                 .array("missedCommands", traffic.missedCommands(), json::text)
                 .number("databases", databases())
                 .text("transactions", splitsTransactions() ? "split" : "one-node")
-                .text("subscribers", traffic.requirements().needsExactSubscribers() ? "exact" : "shared")
+                .text("subscribers", "exact")
                 .objects(
                         "unsupported",
                         List.copyOf(traffic.requirements().unsupported().entrySet()),

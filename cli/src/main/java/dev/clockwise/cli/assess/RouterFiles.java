@@ -120,7 +120,6 @@ final class RouterFiles {
                 + field("sentinelPasswordFile", nodes.sentinelPasswordFile());
         String listener = "listen: " + listen + "\ntopology: topology.yaml\n"
                 + (report.splitsTransactions() ? "transactions: split\n" : "")
-                + (report.traffic().requirements().needsExactSubscribers() ? "subscribers: exact\n" : "")
                 + section("nodes", login + section("tls", tls));
         return "clockwise: 1\nadmin:\n  address: " + admin + "\nclusters:\n  - name: redis\n" + listener.indent(4);
     }

@@ -76,8 +76,8 @@ public final class LocalRouter implements AutoCloseable {
          */
         SPLIT_TRANSACTIONS,
         /**
-         * {@code subscribers: exact}: gives each subscriber its own node connections, so that subscriber counts are
-         * exact.
+         * {@code subscribers: exact}, which is the default: gives each subscriber its own node connections, so that
+         * subscriber counts are exact. It takes precedence over {@link #SHARED_SUBSCRIBERS}.
          */
         EXACT_SUBSCRIBERS,
 
@@ -88,7 +88,9 @@ public final class LocalRouter implements AutoCloseable {
          * {@code spool: off}: writes no replies to a temporary file. A client whose replies do not fit in memory is
          * disconnected instead.
          */
-        NO_SPOOL
+        NO_SPOOL,
+        /** {@code subscribers: shared}: subscribers share node connections, so PUBLISH and PUBSUB NUMSUB count too few. */
+        SHARED_SUBSCRIBERS
     }
 
     private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
@@ -115,7 +117,7 @@ public final class LocalRouter implements AutoCloseable {
                 new Compatibility(
                         options.contains(Option.SAME_NODE) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG,
                         options.contains(Option.SPLIT_TRANSACTIONS),
-                        options.contains(Option.EXACT_SUBSCRIBERS),
+                        options.contains(Option.EXACT_SUBSCRIBERS) || !options.contains(Option.SHARED_SUBSCRIBERS),
                         options.contains(Option.PARTIAL_MGET),
                         Set.of()),
                 List.of());

@@ -59,6 +59,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.command.scan",
                         "dev.clockwise.router.command.blocking",
                         "dev.clockwise.router.command.transaction",
+                        "dev.clockwise.router.command.outage",
                         "dev.clockwise.router.command.session",
                         "dev.clockwise.router.command",
                         "dev.clockwise.router.redis",

@@ -33,7 +33,6 @@ public final class RouterRequirements {
     /** The default of {@code limits.request} with a heap of 256 MiB. */
     private static final int LARGE_VALUE_BYTES = 32 << 20;
 
-    private static final Set<String> SUBSCRIBER_COUNTS = Set.of("pubsub|numsub", "pubsub|shardnumsub");
     private static final Set<String> SERVER_COMMANDS = Set.of("monitor", "sync", "psync", "replconf");
 
     private final SortedMap<String, String> unsupported = new TreeMap<>();
@@ -47,7 +46,7 @@ public final class RouterRequirements {
     private final Map<String, String> indexedKeys = new HashMap<>();
 
     private boolean clientsListed;
-    private boolean exactSubscribers;
+
     private boolean unixSocket;
     private long largestValue;
     private int highestDatabase;
@@ -66,7 +65,6 @@ public final class RouterRequirements {
         if (line.client().equals("lua")) {
             return;
         }
-        exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
         blockedClients.remove(line.client());
         if (spec.name().equals("sadd") && indexedKeys.size() < MAX_ENTRIES) {
             int end = KeyNames.segmentEnd(line.word(1), 0);
@@ -135,7 +133,6 @@ public final class RouterRequirements {
         if (SERVER_COMMANDS.contains(spec.name()) || ClientProbes.contains(spec.name())) {
             return;
         }
-        exactSubscribers |= SUBSCRIBER_COUNTS.contains(spec.name());
         if (spec.routingMode() == RoutingMode.REFUSED
                 || spec.isSingleNodeOnly()
                 || spec.name().equals("config|set")) {
@@ -152,10 +149,6 @@ public final class RouterRequirements {
     /** Returns the sampled commands that a router rejects, with the reasons. */
     public SortedMap<String, String> unsupported() {
         return unsupported;
-    }
-
-    public boolean needsExactSubscribers() {
-        return exactSubscribers;
     }
 
     public int highestDatabase() {

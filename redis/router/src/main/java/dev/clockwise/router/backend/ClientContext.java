@@ -32,6 +32,8 @@ public abstract class ClientContext {
     private long lastReplicaReadSequence;
     private long lastSequenceBeforeBatch;
     private boolean pipelinedBehindWrite;
+    private boolean hasPopped;
+    private long lastPopNanos;
 
     protected ClientContext(ClientSession session) {
         this.session = session;
@@ -134,6 +136,17 @@ public abstract class ClientContext {
     /** Postponed reads leave gaps in the sequence, but the client is then suspended until nothing is in flight. */
     private boolean mayBeInFlight(long sequence) {
         return sequence > 0 && sequence > lastCommandSequence - session.inFlight();
+    }
+
+    /** Records that the client is receiving the result of a pop. */
+    public final void onPop() {
+        hasPopped = true;
+        lastPopNanos = session.loop().nanoTime();
+    }
+
+    /** Returns whether the client has received the result of a pop within the given time. */
+    public final boolean hasPoppedWithin(long nanos) {
+        return hasPopped && session.loop().nanoTime() - lastPopNanos < nanos;
     }
 
     /** Encodes values in the client's protocol. */

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,13 @@ public final class CommandDiscovery implements TableWatcher {
     /** Nodes that have been or are being queried. Confined to the event loop. */
     private final Set<Endpoint> queried = new HashSet<>();
 
+    /** Nodes whose last query failed, until the next one starts. Confined to the event loop. */
+    private final Set<Endpoint> unanswered = new HashSet<>();
+
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> runningQueries = started;
+    private final CompletableFuture<Void> firstAnswer = new CompletableFuture<>();
+
     /** The last seen {@code run_id} of each server. Confined to the event loop. */
     private final Map<Endpoint, String> runIds = new HashMap<>();
 
@@ -75,6 +83,7 @@ public final class CommandDiscovery implements TableWatcher {
         loop.eventLoop().execute(() -> {
             loop.watch(discovery);
             discovery.onTableChanged(loop.table());
+            discovery.started.complete(null);
         });
         return discovery;
     }
@@ -92,17 +101,32 @@ public final class CommandDiscovery implements TableWatcher {
         return version;
     }
 
-    /** Queries a server again after a restart, because it may have been upgraded. */
+    /**
+     * Returns a future that completes when the queries of new and reconnected nodes have failed or extended the table. If
+     * it is done, the table is as complete as it can be now.
+     */
+    public CompletableFuture<Void> runningQueries() {
+        return runningQueries;
+    }
+
+    /** Returns a future that completes when the table includes the reply of some node. */
+    public CompletableFuture<Void> firstAnswer() {
+        return firstAnswer;
+    }
+
+    /** Queries a server that has become reachable, or has restarted and so may have been upgraded. */
     @Override
     public void onConnected(Node node) {
+        boolean needsQuery = unanswered.remove(Endpoint.of(node));
         for (NodeConnection connection : loop.connections().existingShared(node)) {
             String runId = connection.runId();
             if (connection.isReady() && !runId.equals(Handshake.UNKNOWN_RUN_ID)) {
                 String previous = runIds.put(Endpoint.of(node), runId);
-                if (previous != null && !previous.equals(runId)) {
-                    loop.eventLoop().execute(() -> queryAgain(node, 1));
-                }
+                needsQuery |= previous != null && !previous.equals(runId);
             }
+        }
+        if (needsQuery && queried.contains(Endpoint.of(node))) {
+            query(node, 1);
         }
     }
 
@@ -110,6 +134,7 @@ public final class CommandDiscovery implements TableWatcher {
     public void onTableChanged(RoutingTable routingTable) {
         List<Node> nodes = routingTable.activeOrJoining();
         queried.retainAll(nodes.stream().map(Endpoint::of).toList());
+        unanswered.retainAll(queried);
         runIds.keySet().retainAll(queried);
         versions.keySet().retainAll(queried);
         updateOldestVersion();
@@ -123,6 +148,10 @@ public final class CommandDiscovery implements TableWatcher {
 
     /** Queries a node, and retries for as long as it is unreachable and part of the topology. */
     private void query(Node node, int attempt) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (attempt == 1) {
+            runningQueries = CompletableFuture.allOf(runningQueries, done);
+        }
         NodeConnection connection =
                 loop.connections().openExclusive(node, RedisProtocol.RESP2).asObserver();
         connection.send(InternalCall.read(
@@ -133,9 +162,18 @@ public final class CommandDiscovery implements TableWatcher {
                 InternalCall.encode("COMMAND"),
                 reply -> {
                     ByteBuf retained = reply.retain();
-                    GlobalEventExecutor.INSTANCE.execute(() -> parseCommands(node, retained));
+                    CompletableFuture<?> unused = CompletableFuture.runAsync(
+                                    () -> parseCommands(node, retained), GlobalEventExecutor.INSTANCE)
+                            .whenComplete((parsed, error) -> {
+                                firstAnswer.complete(null);
+                                done.complete(null);
+                            });
                 },
-                failure -> loop.schedule(BACKOFF.delayNanos(attempt), () -> queryAgain(node, attempt + 1))));
+                failure -> {
+                    unanswered.add(Endpoint.of(node));
+                    done.complete(null);
+                    loop.schedule(BACKOFF.delayNanos(attempt), () -> retry(node, attempt + 1));
+                }));
         connection.close();
     }
 
@@ -151,8 +189,8 @@ public final class CommandDiscovery implements TableWatcher {
         version = versions.values().stream().min(BY_VERSION).orElse(version);
     }
 
-    private void queryAgain(Node node, int attempt) {
-        if (!loop.isClosed() && queried.contains(Endpoint.of(node))) {
+    private void retry(Node node, int attempt) {
+        if (!loop.isClosed() && unanswered.remove(Endpoint.of(node)) && queried.contains(Endpoint.of(node))) {
             query(node, attempt);
         }
     }

@@ -99,6 +99,10 @@ public final class SubscriptionHub implements TableWatcher {
         }
     }
 
+    FleetLoop loop() {
+        return loop;
+    }
+
     Backend backend() {
         return backends.apply(loop.adoptedTable());
     }
@@ -321,20 +325,20 @@ public final class SubscriptionHub implements TableWatcher {
         affected.forEach(topic -> List.of(topic.subscribers()).forEach(Subscriptions::disconnect));
     }
 
-    /** Disconnects the subscribers that depended on a lost connection, because they may have missed messages. */
+    /** Reports a lost connection to its topics, whose subscribers may miss messages. */
     void onConnectionLost(SubscriberConnection connection, Node node, List<Topic> affected, String reason) {
         remove(connection);
         if (!affected.isEmpty()) {
             LOG.warn(
-                    "lost the Pub/Sub connection to node {} ({}): disconnecting the subscribers of its"
-                            + " {} channels and patterns",
+                    "lost the Pub/Sub connection to node {} ({}), which had {} channels and patterns",
                     node.quotedId(),
                     reason,
                     affected.size());
         }
         RouterError error = ErrorPrefix.NODEDOWN
                 .error("node " + node.quotedId() + " is down")
-                .withDetail(reason, ": nothing was subscribed");
+                .withDetail(reason, ": its messages may be missed")
+                .withOutage(true);
         affected.forEach(topic -> topic.onConnectionLost(connection, error));
     }
 }

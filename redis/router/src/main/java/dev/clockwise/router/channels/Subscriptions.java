@@ -4,6 +4,7 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
@@ -153,6 +154,14 @@ public final class Subscriptions {
         if (!writable) {
             session.sink().abort();
         }
+    }
+
+    /** Like {@link #disconnect()}, and counts the disconnect if its cause is an outage. */
+    void disconnect(Topic.Kind kind, ErrorReply cause) {
+        if (!session.isClosing() && cause instanceof RouterError error && error.isOutage()) {
+            session.recordDisconnect(error.withCommand(kind.subscribeCommand()));
+        }
+        disconnect();
     }
 
     /** Writes a subscribe or unsubscribe confirmation. */

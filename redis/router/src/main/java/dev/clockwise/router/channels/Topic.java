@@ -1,9 +1,15 @@
 package dev.clockwise.router.channels;
 
+import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.Notifications;
+import dev.clockwise.router.route.PatternScope;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -76,6 +82,7 @@ final class Topic {
     @Nullable
     SubscriberConnection source;
 
+    private @Nullable MissingNodes missingNodes;
     private int redirectCount;
     private boolean cleanupScheduled;
 
@@ -239,12 +246,56 @@ final class Topic {
         });
     }
 
-    /** Fails the topic if the lost connection was to a current owner. */
+    /** Called when a connection closes, or its node cancels the subscription. */
     void onConnectionLost(SubscriberConnection connection, ErrorReply error) {
         NodeSubscription subscription = nodeSubscriptions.remove(connection);
-        source = source == connection ? null : source;
-        if (subscription != null && subscription.currentOwner) {
-            fail(error, true);
+        if (subscription != null) {
+            onSubscriptionLost(connection, subscription, error, true);
+        }
+    }
+
+    /** Fails the topic if the node was a current owner, unless other nodes still deliver messages for it. */
+    private void onSubscriptionLost(
+            SubscriberConnection connection, NodeSubscription subscription, ErrorReply error, boolean nodeLost) {
+        boolean wasSource = source == connection;
+        source = wasSource ? null : source;
+        if (!subscription.currentOwner) {
+            return;
+        }
+        if (!nodeLost || wasSource || !canContinueWithout(connection.node())) {
+            fail(error, nodeLost);
+            return;
+        }
+        if (missingNodes == null) {
+            missingNodes = new MissingNodes(hub.loop(), this::isClosed, this::onNodeReturned);
+        }
+        missingNodes.add(connection.node(), error);
+        completeIfReady();
+    }
+
+    private boolean canContinueWithout(Node node) {
+        Node soleOwner = soleOwner();
+        return spansAllNodes()
+                && nodeSubscriptions.values().stream().anyMatch(subscription -> subscription.currentOwner)
+                && (soleOwner == null || !MovingKeys.server(soleOwner).equals(MovingKeys.server(node)));
+    }
+
+    /** Returns the node that owns every channel of this pattern, or null if there is none. */
+    private @Nullable Node soleOwner() {
+        RoutingTable table = hub.loop().adoptedTable();
+        byte[] channel = kind == Kind.PATTERN
+                ? PatternScope.soleChannelOf(table.placement(), name.getBytes(StandardCharsets.ISO_8859_1))
+                : null;
+        Node owner = channel == null ? Node.NONE : KeyOwners.ownerOf(table, channel);
+        return owner.isNone() ? null : owner;
+    }
+
+    /** Disconnects the subscribers if they may have missed messages of the node, or else subscribes there again. */
+    private void onNodeReturned(ErrorReply cause) {
+        if (soleOwner() == null) {
+            fail(cause, true);
+        } else {
+            hub.subscribeOnOwners(hub.loop().adoptedTable(), this);
         }
     }
 
@@ -254,10 +305,7 @@ final class Topic {
 
         if (nodeSubscriptions.remove(connection, subscription)) {
             connection.removeTopic(this);
-            source = source == connection ? null : source;
-            if (subscription.currentOwner) {
-                fail(error, nodeLost);
-            }
+            onSubscriptionLost(connection, subscription, error, nodeLost);
         }
     }
 
@@ -292,7 +340,7 @@ final class Topic {
             request.fail(error, nodeLost);
         }
         for (Subscriptions subscriber : subscribers()) {
-            subscriber.disconnect();
+            subscriber.disconnect(kind, error);
         }
     }
 

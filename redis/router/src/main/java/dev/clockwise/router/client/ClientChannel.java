@@ -135,6 +135,11 @@ public final class ClientChannel extends ChannelInboundHandlerAdapter implements
     }
 
     @Override
+    public boolean isReconnectable() {
+        return true;
+    }
+
+    @Override
     public boolean isZeroCopy() {
         return channel.pipeline().get(SslHandler.class) == null;
     }

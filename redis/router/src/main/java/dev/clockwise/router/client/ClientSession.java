@@ -14,6 +14,7 @@ import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ public final class ClientSession {
         /** Returns whether a blocking command is waiting on a node. */
         boolean isBlocked();
 
+        /** Returns whether a command is waiting for an unreachable node. */
+        boolean isAwaitingNode();
+
         /** Returns whether the client has Pub/Sub subscriptions. */
         boolean isSubscribed();
 
@@ -48,6 +52,12 @@ public final class ClientSession {
 
         /** Called when data arrives after all earlier data has been served. */
         void onBatchStart();
+
+        /** Called when data arrives that cannot be served yet. */
+        void onRequestsBuffered();
+
+        /** Called when the router starts to shut down. Returns whether the client must still be served. */
+        boolean onDrain();
 
         /** Called when the client half-closes the connection. */
         void onInputClosed();
@@ -115,6 +125,9 @@ public final class ClientSession {
         }
         stallDetector.onInput();
         requests.add(bytes);
+        if (isSuspended()) {
+            handler.onRequestsBuffered();
+        }
         serveRequests();
     }
 
@@ -158,7 +171,8 @@ public final class ClientSession {
      */
     private boolean mustReadWhileSuspended() {
         return (flow.isWaitingForClient() && stallDetector.isStalled())
-                || (isBlocked() && requestBytes() < loop.memory().backlogLimit());
+                || ((isBlocked() || handler.isAwaitingNode())
+                        && requestBytes() < loop.memory().backlogLimit());
     }
 
     private void pollWhileWaitingForClient() {
@@ -235,6 +249,16 @@ public final class ClientSession {
     /** Suspends the client until all its in-flight requests have been answered. */
     public void suspendUntilReplied() {
         flow.suspendUntilReplied();
+    }
+
+    /** Suspends the client until a task has completed. */
+    public void suspendUntil(CompletableFuture<?> task) {
+        flow.suspendUntil(task);
+    }
+
+    /** Makes the commands in flight report an outage with an error reply, because a later command must not be lost. */
+    public void keepOpenOnOutage() {
+        replies.keepOpenOnOutage();
     }
 
     /** Returns whether a reply can be written as soon as it arrives. */
@@ -360,14 +384,33 @@ public final class ClientSession {
         }
     }
 
-    /** Like {@link #closeGracefully}, but may be called from any thread. */
+    /** Drops a request and all later ones, and closes once the earlier requests have been answered. */
+    public void closeBefore(PendingReply pending) {
+        closing = true;
+        replies.dropFrom(pending);
+        onRepliesCompleted();
+        closeGracefully();
+    }
+
+    /** Closes gracefully, unless the {@linkplain Handler#onDrain handler} does that later. May be called from any thread. */
     public void drain() {
         loop.eventLoop().execute(() -> {
-            if (!closed) {
-                draining = true;
+            draining = true;
+            if (!closed && !handler.onDrain()) {
                 closeGracefully();
             }
         });
+    }
+
+    /** Closes the session and its connection immediately, without a reply. */
+    public void abort() {
+        close();
+        sink.abort();
+    }
+
+    /** Counts and logs that an outage is closing this connection, although no command is in flight. */
+    public void recordDisconnect(RouterError cause) {
+        meter.recordRejection(this, cause.asDisconnect());
     }
 
     /** Sends an error after the pending replies, and then closes the session. */
@@ -485,7 +528,8 @@ public final class ClientSession {
         return pipelined;
     }
 
-    boolean isDraining() {
+    /** Returns whether the router is shutting down. */
+    public boolean isDraining() {
         return draining;
     }
 

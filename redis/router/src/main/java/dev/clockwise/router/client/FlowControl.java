@@ -2,6 +2,7 @@ package dev.clockwise.router.client;
 
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fleet.FleetLoop;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ final class FlowControl {
 
     private boolean rateLimited;
     private boolean nodeUnwritable;
+    private boolean awaitingTask;
     /** Whether the next request must wait until all earlier ones have their replies. */
     private boolean awaitingReplies;
 
@@ -64,7 +66,7 @@ final class FlowControl {
     }
 
     boolean isSuspended() {
-        return rateLimited || awaitingReplies || nodeUnwritable || windowFull;
+        return rateLimited || awaitingTask || awaitingReplies || nodeUnwritable || windowFull;
     }
 
     /** Returns whether no further request can be executed until the client reads. */
@@ -136,6 +138,16 @@ final class FlowControl {
 
     void suspendUntilReplied() {
         awaitingReplies = replies.size() > 0;
+    }
+
+    void suspendUntil(CompletableFuture<?> task) {
+        awaitingTask = true;
+        CompletableFuture<?> unused = task.thenRunAsync(
+                () -> {
+                    awaitingTask = false;
+                    onResume.run();
+                },
+                loop.eventLoop());
     }
 
     @Override

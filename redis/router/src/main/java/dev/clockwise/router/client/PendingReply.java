@@ -19,6 +19,7 @@ public final class PendingReply {
     private final @Nullable String command;
 
     private boolean rejected;
+    private boolean closesOnOutage;
     /** The completed reply, while it is waiting for earlier replies. */
     @Nullable
     ByteBuf reply;
@@ -81,6 +82,15 @@ public final class PendingReply {
         return dropped || session.isClosed();
     }
 
+    /** Sets whether an {@linkplain RouterError#isOutage outage} closes the connection, instead of causing an error reply. */
+    public void setClosesOnOutage(boolean closes) {
+        closesOnOutage = closes;
+    }
+
+    public boolean closesOnOutage() {
+        return closesOnOutage;
+    }
+
     /** Registers an action to run when the reply is complete, before the client can see it. */
     public void beforeWrite(Runnable action) {
         beforeWrite = action;
@@ -123,13 +133,23 @@ public final class PendingReply {
         }
         int length = bytes.readableBytes();
         ByteBuf admitted = session.admitReply(this, bytes);
-        if (admitted != null) {
-            RouterError error = RouterError.in(admitted);
-            if (error != null) {
-                recordRejection(error);
-            }
+        if (admitted == null) {
+            return;
+        }
+        RouterError error = RouterError.in(admitted);
+        if (error != null) {
+            recordRejection(error);
+        }
+        if (error != null && closesInsteadOf(error)) {
+            admitted.release();
+            session.closeBefore(this);
+        } else {
             session.complete(this, admitted, length);
         }
+    }
+
+    private boolean closesInsteadOf(RouterError error) {
+        return closesOnOutage && error.isOutage();
     }
 
     /**
@@ -172,7 +192,8 @@ public final class PendingReply {
     void recordRejection(RouterError error) {
         if (!rejected) {
             rejected = true;
-            session.meter().recordRejection(session, command == null ? error : error.withCommand(command));
+            RouterError outcome = closesInsteadOf(error) ? error.asDisconnect() : error;
+            session.meter().recordRejection(session, command == null ? outcome : outcome.withCommand(command));
         }
     }
 

@@ -68,6 +68,13 @@ final class ReplyQueue {
         }
     }
 
+    /** Makes all queued commands report an outage with an error reply. */
+    void keepOpenOnOutage() {
+        for (PendingReply pending = first; pending != null; pending = pending.next) {
+            pending.setClosesOnOutage(false);
+        }
+    }
+
     /** Offers the buffers of all queued replies to the spooler. */
     void spool(ReplySpooler spooler) {
         for (PendingReply pending = first; pending != null && !spooler.isDone(); pending = pending.next) {

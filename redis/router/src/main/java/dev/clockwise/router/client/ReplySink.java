@@ -17,6 +17,11 @@ public interface ReplySink {
         message.release();
     }
 
+    /** Returns whether the client is one that reconnects, so that closing the sink can signal an outage. */
+    default boolean isReconnectable() {
+        return false;
+    }
+
     /** Returns whether large messages are queued without being copied. */
     default boolean isZeroCopy() {
         return false;

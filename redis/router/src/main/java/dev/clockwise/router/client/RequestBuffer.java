@@ -1,13 +1,16 @@
 package dev.clockwise.router.client;
 
 import dev.clockwise.wire.Limits;
+import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +106,30 @@ public final class RequestBuffer {
             compact();
         }
         return request;
+    }
+
+    /**
+     * Passes the complete requests after the first {@code offset} unread bytes to a visitor, without consuming them.
+     * Returns the offset after the last one, which is valid until {@link #next} is called.
+     */
+    public int peek(int offset, Consumer<Request> visitor) {
+        CompositeByteBuf bytes = Unpooled.compositeBuffer(Integer.MAX_VALUE).addComponent(true, unread.retainedSlice());
+        queued.forEach(part -> bytes.addComponent(true, part.retainedSlice()));
+        RequestReader lookahead = newReader();
+        int end = offset;
+        try {
+            bytes.skipBytes(offset);
+            for (Request request = lookahead.read(bytes); request != null; request = lookahead.read(bytes)) {
+                end = bytes.readerIndex();
+                visitor.accept(request);
+                request.release();
+            }
+        } catch (ProtocolException e) {
+            // The client gets this error when next() reaches the request.
+        } finally {
+            bytes.release();
+        }
+        return end;
     }
 
     /** Frees consumed bytes. Call this after each batch of requests. */

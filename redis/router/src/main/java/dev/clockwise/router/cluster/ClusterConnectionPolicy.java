@@ -31,7 +31,10 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
     /** Disconnects replaced primaries, which could otherwise acknowledge writes that are later lost. */
     @Override
     public void onTopologyChange(FleetLoop loop) {
-        loop.connections().disconnect(ClusterFeed.REPLACED_REASON, connection -> cluster.isReplaced(connection.node()));
+        loop.connections()
+                .disconnect(
+                        DisconnectReason.of(ClusterFeed.REPLACED_REASON),
+                        connection -> cluster.isReplaced(connection.node()));
     }
 
     private void verifyNode(Handshake handshake) {

@@ -2,6 +2,7 @@ package dev.clockwise.router.command;
 
 import dev.clockwise.router.backend.Backend;
 import dev.clockwise.router.backend.Command;
+import dev.clockwise.router.channels.SubscriberCounts;
 import dev.clockwise.router.channels.SubscriptionHub;
 import dev.clockwise.router.command.aggregate.ConfigCommands;
 import dev.clockwise.router.command.aggregate.Modules;
@@ -68,6 +69,11 @@ final class CommandDispatcher {
             case "module|list" -> Modules.list(command, backend);
             case "config|get" -> {
                 if (!ConfigCommands.tryAnswerLocally(command)) {
+                    backend.send(command, ReplyMerger::join);
+                }
+            }
+            case "pubsub|numsub", "pubsub|shardnumsub" -> {
+                if (!SubscriberCounts.trySend(command, backend)) {
                     backend.send(command, ReplyMerger::join);
                 }
             }

@@ -56,10 +56,14 @@ final class CommandExecutor {
         Request request = command.request();
         boolean ownershipTransferred = false;
         try {
+            if (isPop(command) && !admitPop(client, command)) {
+                return;
+            }
             if (client.session().database() != 0 && needsDatabase(command.routingMode())) {
                 Databases.requireServed(
                         backend.planner().table(), client.session().database());
             }
+            client.outages().awaitNode(command, backend);
             ownershipTransferred = backend.tryExecute(command);
             if (!ownershipTransferred) {
                 dispatcher.dispatch(client, command, backend);
@@ -74,13 +78,14 @@ final class CommandExecutor {
             if (command.routingMode() == RoutingMode.TRANSACTION) { // a retried command may precede the open MULTI
                 client.transaction().markAborted();
             }
-            client.selection().onRejected(command.spec());
+            client.selection().onRejected(command.spec(), request);
             command.pending().completeWithError(refused.error());
         } finally {
             if (!ownershipTransferred) {
                 request.release();
             }
         }
+        client.outages().onAttemptEnded();
         if (command.firstFailure() == null) {
             request.discardLargeOffsets(); // frees the argument index, which is not counted toward the memory limit
             // while the request is in flight
@@ -89,6 +94,22 @@ final class CommandExecutor {
             moveWaits.add(loop.nanoTime() - command.heldAtNanos().getAsLong());
             command.heldAtNanos(OptionalLong.empty());
         }
+    }
+
+    private static boolean isPop(Command command) {
+        return command.spec().isPop() || command.routingMode() == RoutingMode.BLOCKING;
+    }
+
+    /** Closes the connection instead if the router is shutting down, because the worker could not finish the job. */
+    private static boolean admitPop(RedisClient client, Command command) {
+        if (client.session().isDraining() && command.sequence() == client.lastCommandSequence()) {
+            client.session().closeBefore(command.pending());
+            return false;
+        }
+        if (command.routingMode() != RoutingMode.BLOCKING) {
+            client.onPop();
+        }
+        return true;
     }
 
     /** A transaction checks its databases itself, because a rejected EXEC must also end it. */

@@ -21,8 +21,8 @@ public record Compatibility(
         boolean partialMget,
         Set<String> deniedCommands) {
 
-    /** Multi-key commands need a common hash tag, transactions use one node, and subscriptions are shared. */
-    public static final Compatibility DEFAULT = new Compatibility(MultiKeyRule.SAME_TAG, false, false);
+    /** Multi-key commands need a common hash tag, transactions use one node, and subscriber counts are exact. */
+    public static final Compatibility DEFAULT = new Compatibility(MultiKeyRule.SAME_TAG, false, true);
 
     /** The consequence of {@link #splitsWithoutTag}, and its remedy. */
     public static final String SPLIT_WITHOUT_TAG_ADVICE =

@@ -18,6 +18,7 @@ import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.hot.Sampler;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.route.Databases;
@@ -32,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * the {@link CommandExecutor}. Confined to that event loop.
  */
 public final class RedisCommands {
+    /** A client that has popped within this time may be about to record the job, and is served during a drain. */
+    private static final long RECENT_POP_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final CommandExecutor executor;
@@ -75,6 +80,7 @@ public final class RedisCommands {
         this.executor = new CommandExecutor(loop, backends, dispatcher, shared.waits());
         loop.setRouteValidator(new RouteRevalidator(backends, discovery));
         loop.watch(this::onTableChanged);
+        loop.watch(TableWatcher.ofConnects(node -> loop.eventLoop().execute(executor::resumeAll)));
     }
 
     private void onTableChanged(RoutingTable table) {
@@ -108,6 +114,12 @@ public final class RedisCommands {
         Backend backend = backends.apply(table);
         ClientSession session = client.session();
         CommandSpec spec = discovery.table().find(request);
+        if (spec == null || !spec.acceptsArgumentCount(request.argumentCount())) {
+            if (client.unknownCommands.tryAwaitDiscovery(request)) {
+                return false;
+            }
+            spec = discovery.table().find(request); // another thread may have just extended the table
+        }
         boolean inTransaction = client.transaction().isOpen();
         RoutingMode routingMode = spec == null
                 ? RoutingMode.REFUSED
@@ -123,14 +135,15 @@ public final class RedisCommands {
         }
         PendingReply pending = session.reserveReply(spec == null ? null : spec.name());
         client.lastGeneration = table.generation();
-        RouterError error =
-                spec == null ? unknownCommandError(session, request) : validate(client, backend, spec, request);
+        RouterError error = spec == null
+                ? client.unknownCommands.errorFor(request, pending)
+                : validate(client, backend, spec, request);
         if (spec == null || error != null) {
-            request.release();
             client.transaction().markAborted();
             if (spec != null) {
-                client.selection().onRejected(spec);
+                client.selection().onRejected(spec, request);
             }
+            request.release();
             pending.completeWithError(Objects.requireNonNull(error));
             return true;
         }
@@ -140,6 +153,7 @@ public final class RedisCommands {
         sampler.onCommand(backend.planner(), spec, request, session.database());
         Command command = new Command(client, spec, routingMode, request, pending);
         client.scripts().onCommand(command);
+        client.outages().onCommand(command, backend.planner());
         executor.execute(client, command, backend);
         return true;
     }
@@ -175,17 +189,6 @@ public final class RedisCommands {
         };
     }
 
-    private RouterError unknownCommandError(ClientSession session, Request request) {
-        // Guards against cross-protocol scripting: a web page can make a browser send Redis commands as lines of an
-        // HTTP request.
-        if (request.argumentEquals(0, "post") || request.argumentEquals(0, "host:")) {
-            session.closeGracefully();
-            return ErrorPrefix.ERR.error("this is a Redis port, not an HTTP port: closing the connection");
-        }
-        return RouterError.asInRedis(discovery.table().unknownCommandError(request))
-                .redactedAs("unknown command or subcommand …");
-    }
-
     /** Returns the error if this client may not run the command now, or null. */
     private @Nullable RouterError validate(RedisClient client, Backend backend, CommandSpec spec, Request request) {
         if (!spec.acceptsArgumentCount(request.argumentCount())) {
@@ -198,8 +201,8 @@ public final class RedisCommands {
             return ErrorPrefix.NOPERM.error(
                     "command '" + spec.name() + "' is in this listener's deny list: it was not executed");
         }
-        if (client.selection().isUnsafeFlush(spec)) {
-            return client.selection().unsafeFlushError();
+        if (client.selection().refuses(spec)) {
+            return client.selection().refusal(backend.planner().table());
         }
         if (spec.isSingleNodeOnly()) {
             if (loop.table().active().size() > 1) {
@@ -230,8 +233,15 @@ public final class RedisCommands {
          */
         private long lastGeneration;
 
+        private final UnknownCommands unknownCommands = new UnknownCommands(this, discovery);
+
         ConnectedClient(ClientSession session, Compatibility compatibility) {
-            super(session, scriptCache, compatibility.splitTransactions(), compatibility.exactSubscribers());
+            super(
+                    session,
+                    scriptCache,
+                    discovery::table,
+                    compatibility.splitTransactions(),
+                    compatibility.exactSubscribers());
         }
 
         @Override
@@ -265,6 +275,11 @@ public final class RedisCommands {
         }
 
         @Override
+        public boolean isAwaitingNode() {
+            return outages().isWaiting();
+        }
+
+        @Override
         public boolean isSubscribed() {
             return subscriptions().isSubscribed();
         }
@@ -276,8 +291,27 @@ public final class RedisCommands {
         }
 
         @Override
+        public void onRequestsBuffered() {
+            resumeIfAwaitingNode();
+        }
+
+        @Override
+        public boolean onDrain() {
+            resumeIfAwaitingNode();
+            blocking.unblock(this);
+            return isBlocked() || hasPoppedWithin(RECENT_POP_NANOS);
+        }
+
+        @Override
         public void onInputClosed() {
-            blocking.onInputClosed(this);
+            resumeIfAwaitingNode();
+            blocking.unblock(this);
+        }
+
+        private void resumeIfAwaitingNode() {
+            if (isAwaitingNode()) {
+                executor.resumeSoon(this);
+            }
         }
 
         @Override

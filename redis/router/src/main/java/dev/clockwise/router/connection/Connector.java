@@ -475,9 +475,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
     }
 
-    void drop(String reason) {
+    void drop(DisconnectReason reason) {
         if (link != null) {
-            link.fail(DisconnectReason.of(reason));
+            link.fail(reason);
         }
     }
 

@@ -279,12 +279,12 @@ public final class NodeConnection {
     /** Closes the current channel if it is ready. A shared connection then reconnects. */
     public void reconnect(String reason) {
         if (isReady()) {
-            drop(reason);
+            drop(DisconnectReason.of(reason));
         }
     }
 
     /** Like {@link #reconnect}, but also interrupts a handshake. An exclusive connection stays closed. */
-    public void drop(String reason) {
+    public void drop(DisconnectReason reason) {
         connector.drop(reason);
     }
 

@@ -18,7 +18,10 @@ record NodeErrors(Node node, NodeAddress address) {
                         "wait, or send SCRIPT KILL or FUNCTION KILL")
                 : new Failure(
                         Failure.Kind.DOWN,
-                        ErrorPrefix.NODEDOWN.error(this + " is down").withDetail(cause.text(), ": nothing was sent"),
+                        ErrorPrefix.NODEDOWN
+                                .error(this + " is down")
+                                .withDetail(cause.text(), ": nothing was sent")
+                                .withOutage(cause.isOutage()),
                         cause);
     }
 
@@ -32,7 +35,8 @@ record NodeErrors(Node node, NodeAddress address) {
 
     /** Returns the failure for a call that timed out while waiting for the connection. */
     Failure connectTimeout() {
-        return new Failure(Failure.Kind.UNREACHED, this + " was not reached in time: nothing was sent");
+        RouterError error = ErrorPrefix.NODEDOWN.error(this + " was not reached in time: nothing was sent");
+        return new Failure(Failure.Kind.UNREACHED, error.withOutage(true), null);
     }
 
     /** Returns the failure for a call that exceeds the queue limit. */
@@ -59,7 +63,7 @@ record NodeErrors(Node node, NodeAddress address) {
                 : ErrorPrefix.OUTCOMEUNKNOWN
                         .error(this + " was lost")
                         .withDetail(cause.text(), " before it replied" + outcome);
-        return new Failure(Failure.Kind.UNKNOWN, error, cause);
+        return new Failure(Failure.Kind.UNKNOWN, error.withOutage(cause.isConnectionLoss()), cause);
     }
 
     @Override

@@ -204,7 +204,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 onFrame(frame);
             }
         } catch (ProtocolException e) {
-            fail(DisconnectReason.of("the server violated the protocol: " + e.getMessage()));
+            fail(DisconnectReason.ofProtocolError("the server violated the protocol: " + e.getMessage()));
         }
         if (partial != null && !closed) {
             partial.consume(unread);

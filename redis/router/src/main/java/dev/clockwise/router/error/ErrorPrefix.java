@@ -35,6 +35,6 @@ public enum ErrorPrefix {
     /** Returns an error. The problem is logged, so add keys and values with the methods of {@link RouterError}. */
     public RouterError error(Reason reason, String problem) {
         return new RouterError(
-                this, reason, "unknown", new RouterError.Problem(problem, problem, ""), Remedy.NONE, false);
+                this, reason, "unknown", new RouterError.Problem(problem, problem, ""), Remedy.NONE, false, false);
     }
 }

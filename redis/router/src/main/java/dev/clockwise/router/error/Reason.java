@@ -12,6 +12,8 @@ public enum Reason {
     OVERLOADED(Severity.OUTAGE, "look for a slow node, or reduce the load"),
     UNAVAILABLE(Severity.OUTAGE, "see docs/guides/failures.md"),
     OUTCOME_UNKNOWN(Severity.OUTAGE, "see docs/guides/failures.md"),
+    /** The router closed the client's connection in place of an {@link #UNAVAILABLE} or {@link #OUTCOME_UNKNOWN} error. */
+    DISCONNECTED(Severity.OUTAGE, "see docs/guides/failures.md"),
     REPLICATION(Severity.OUTAGE, "see docs/reference/replication.md"),
     NO_USERS(Severity.WARNING, "add 'users' to the server document, or remove the client's password"),
     NO_SCRIPT(Severity.WARNING, "load the script with SCRIPT LOAD through every router"),

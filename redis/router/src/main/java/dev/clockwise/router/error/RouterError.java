@@ -12,9 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param command the name in the command table, or "unknown"
  * @param discardsTransaction whether the client receives the error as the cause of an EXECABORT
+ * @param isOutage whether a client of a single server would see a lost connection in place of this error
  */
 public record RouterError(
-        ErrorPrefix prefix, Reason reason, String command, Problem problem, Remedy remedy, boolean discardsTransaction)
+        ErrorPrefix prefix,
+        Reason reason,
+        String command,
+        Problem problem,
+        Remedy remedy,
+        boolean discardsTransaction,
+        boolean isOutage)
         implements ErrorReply {
     public static final RouterError SYNTAX = ErrorPrefix.ERR.error("syntax error");
     public static final RouterError NOT_AN_INTEGER = ErrorPrefix.ERR.error("value is not an integer or out of range");
@@ -73,7 +80,8 @@ public record RouterError(
     }
 
     private RouterError withProblem(String text, String redacted, String keys) {
-        return new RouterError(prefix, reason, command, new Problem(text, redacted, keys), remedy, discardsTransaction);
+        return new RouterError(
+                prefix, reason, command, new Problem(text, redacted, keys), remedy, discardsTransaction, isOutage);
     }
 
     /** Sets a remedy that follows a semicolon, or none if the advice is empty. */
@@ -82,18 +90,29 @@ public record RouterError(
     }
 
     public RouterError withRemedy(Remedy newRemedy) {
-        return new RouterError(prefix, reason, command, problem, newRemedy, discardsTransaction);
+        return new RouterError(prefix, reason, command, problem, newRemedy, discardsTransaction, isOutage);
     }
 
     /** Sets the command. If that is a harmless probe which is unsupported or denied, the reason changes too. */
     public RouterError withCommand(String name) {
         boolean isProbe = (reason == Reason.UNSUPPORTED || reason == Reason.DENIED) && ClientProbes.contains(name);
-        return new RouterError(prefix, isProbe ? Reason.PROBE : reason, name, problem, remedy, discardsTransaction);
+        return new RouterError(
+                prefix, isProbe ? Reason.PROBE : reason, name, problem, remedy, discardsTransaction, isOutage);
+    }
+
+    /** Sets whether the cause is an {@linkplain #isOutage outage}. */
+    public RouterError withOutage(boolean outage) {
+        return new RouterError(prefix, reason, command, problem, remedy, discardsTransaction, outage);
+    }
+
+    /** Returns this error as it is counted if the router closes the client's connection instead of sending it. */
+    public RouterError asDisconnect() {
+        return new RouterError(prefix, Reason.DISCONNECTED, command, problem, remedy, discardsTransaction, isOutage);
     }
 
     @Override
     public RouterError discardingTransaction() {
-        return new RouterError(prefix, reason, command, problem, remedy, true);
+        return new RouterError(prefix, reason, command, problem, remedy, true, isOutage);
     }
 
     @Override

@@ -204,7 +204,10 @@ public final class Fleet implements AutoCloseable {
         for (FleetLoop loop : loops.values()) {
             loop.eventLoop()
                     .execute(() -> loop.connections()
-                            .disconnect("this router's topology is outdated", NodeConnection::isReady));
+                            .disconnect(
+                                    new DisconnectReason(
+                                            DisconnectReason.Kind.FENCED, "this router's topology is outdated"),
+                                    NodeConnection::isReady));
         }
     }
 

@@ -27,6 +27,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,6 +64,9 @@ public final class FleetLoop {
 
     /** Tables that are being prepared but are not published yet, oldest first. */
     private final List<RoutingTable> pendingTables = new ArrayList<>();
+
+    /** The nodes to which a shared connection of this loop has failed to connect. */
+    private final Set<Endpoint> unreachable = new HashSet<>();
 
     private int roundRobinIndex;
     private boolean closed;
@@ -159,6 +163,7 @@ public final class FleetLoop {
                         .map(Node::id)
                         .collect(Collectors.toSet()));
         connections.onTopologyChange(before, this::isKnown);
+        unreachable.removeIf(endpoint -> !isKnown(endpoint));
     }
 
     private boolean isKnown(Endpoint endpoint) {
@@ -221,6 +226,12 @@ public final class FleetLoop {
     /** Returns why some event loop cannot connect to a node; null if all can. Thread-safe. */
     public @Nullable DisconnectReason connectFailure(Node node) {
         return state.connectFailure(node);
+    }
+
+    /** Returns false if this loop knows of no node that is unreachable or is being failed over. */
+    public boolean mayHaveOutage() {
+        Membership membership = table.membership();
+        return !unreachable.isEmpty() || table.isRerouting() || (membership != null && !membership.isHealthy());
     }
 
     /** Returns whether the node has a {@link #connectFailure} of this kind. Thread-safe. */
@@ -342,6 +353,9 @@ public final class FleetLoop {
         @Override
         public void onConnected(Node node) {
             connections.closeFailedOutsideDatabaseZero(node);
+            if (connections.existingShared(node).stream().noneMatch(NodeConnection::isDown)) {
+                unreachable.remove(Endpoint.of(node));
+            }
             state.onConnected(node, FleetLoop.this, isControlLoop);
             watchers.forEach(watcher -> watcher.onConnected(node));
         }
@@ -366,6 +380,7 @@ public final class FleetLoop {
 
         @Override
         public void onConnectFailed(Node node, DisconnectReason reason) {
+            unreachable.add(Endpoint.of(node));
             state.onConnectFailed(node, FleetLoop.this, isControlLoop, reason);
         }
     }

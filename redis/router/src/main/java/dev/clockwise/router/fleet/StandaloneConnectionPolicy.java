@@ -25,8 +25,6 @@ import java.util.function.Predicate;
  */
 final class StandaloneConnectionPolicy implements ConnectionPolicy {
 
-    private static final String REPLICA_REASON = "it is a replica: point the node's address at the primary";
-
     private final Collection<FleetLoop> loops;
     private final IdentityGuard identities;
     private final Function<Handshake, RoutingTable> tables;
@@ -76,7 +74,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
                 .info("replication")
                 .thenAccept(info -> {
                     if (isReplica(info)) {
-                        handshake.reject(DisconnectReason.Kind.REFUSED, REPLICA_REASON);
+                        handshake.reject(DisconnectReason.REPLICA);
                     }
                 });
         CompletableFuture<?> unused = CompletableFuture.allOf(
@@ -95,7 +93,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
                 loop.eventLoop()
                         .execute(() -> loop.connections()
                                 .disconnect(
-                                        "the node's address now points to another server",
+                                        DisconnectReason.of("the node's address now points to another server"),
                                         candidate -> candidate.runId().equals(previousRunId)
                                                 && NodeAddress.of(candidate.node())
                                                         .equals(handshake.address())));
@@ -127,7 +125,7 @@ final class StandaloneConnectionPolicy implements ConnectionPolicy {
                                         && NodeClient.CommandFailure.of(error).isErrorReply()) {
                             disconnect(
                                     node,
-                                    REPLICA_REASON,
+                                    DisconnectReason.REPLICA.text(),
                                     candidate -> candidate.runId().equals(runId));
                         }
                     });

@@ -18,6 +18,9 @@ public record DisconnectReason(
     /** The text is the same in every locale, unlike that of the operating system. */
     public static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
 
+    public static final DisconnectReason REPLICA =
+            new DisconnectReason(Kind.REFUSED, "it is a replica: point the node's address at the primary");
+
     public static final DisconnectReason STORE_UNREADABLE = new DisconnectReason(
             Kind.STORE_UNREADABLE,
             "the server has lost its fence, and the topology store is unreadable: keys may have moved,"
@@ -38,6 +41,8 @@ public record DisconnectReason(
         CLOSED_BY_PEER,
         /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */
         REFUSED,
+        /** The server sent a malformed or unexpected reply. */
+        PROTOCOL_ERROR,
         /** The server has seen a newer topology than this process. */
         FENCED,
         /** The server has seen a newer topology than the store. */
@@ -55,5 +60,26 @@ public record DisconnectReason(
 
     public static DisconnectReason of(String text) {
         return new DisconnectReason(Kind.OTHER, text);
+    }
+
+    public static DisconnectReason ofProtocolError(String text) {
+        return new DisconnectReason(Kind.PROTOCOL_ERROR, text);
+    }
+
+    /**
+     * Returns whether the node's server is gone, restarting or being replaced. If not, it is busy, or has refused this
+     * router because of its configuration or its topology version.
+     */
+    public boolean isOutage() {
+        return switch (kind) {
+            case TIMEOUT, NOT_LISTENING, CLOSED_BY_PEER, DATA_LOST, WRONG_SERVER, OTHER -> true;
+            case REFUSED -> equals(REPLICA) || text.contains("LOADING ");
+            case BUSY, PROTOCOL_ERROR, FENCED, STORE_BEHIND, STORE_UNREADABLE -> false;
+        };
+    }
+
+    /** Returns whether the server has dropped a connection with commands in flight. After a timeout, it may be alive. */
+    public boolean isConnectionLoss() {
+        return isOutage() && kind != Kind.TIMEOUT;
     }
 }

@@ -3,12 +3,14 @@ package dev.clockwise.router.redis;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.CommandDiscovery;
+import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.cluster.ClusterSource;
 import dev.clockwise.router.command.ClientPolicy;
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.command.RedisCommands;
 import dev.clockwise.router.command.SharedCommandState;
 import dev.clockwise.router.command.session.ClientRegistry;
+import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.FleetOptions;
@@ -192,6 +194,13 @@ public final class RedisRouter implements AutoCloseable {
 
     @Override
     public void close() {
+        // Otherwise, the commands that fail when the node connections close would get error replies.
+        for (RedisClient client : clients.all()) {
+            ClientSession session = client.session();
+            if (session.sink().isReconnectable() && !session.loop().eventLoop().isShuttingDown()) {
+                session.loop().eventLoop().execute(session::abort);
+            }
+        }
         rehearsal.close();
         fleet.close();
     }

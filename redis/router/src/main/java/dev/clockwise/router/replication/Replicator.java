@@ -10,6 +10,7 @@ import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
 import dev.clockwise.router.membership.Holder;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.node.NodeClient;
 import dev.clockwise.router.node.NodeOptions;
@@ -61,8 +62,8 @@ public final class Replicator implements TableWatcher {
         /** Called when all replicas have the key, with the number of in-sync replicas. */
         void onCopied(int replicas);
 
-        /** Called when the replicas may lack the key. */
-        void onFailed(String reason);
+        /** Called when the replicas may lack the key. {@code primaryLost} says that the key's server is gone. */
+        void onFailed(String reason, boolean primaryLost);
     }
 
     /** The primary, connection protocol and membership under which a command runs. */
@@ -356,7 +357,8 @@ public final class Replicator implements TableWatcher {
         if (callback != null) {
             copy.callback = null;
             meter.unconfirmed.increment();
-            callback.onFailed(reason);
+            DisconnectReason failure = loop.connectFailure(copy.primary.node());
+            callback.onFailed(reason, failure != null && failure.isConnectionLoss());
         }
     }
 

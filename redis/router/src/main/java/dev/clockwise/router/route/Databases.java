@@ -33,9 +33,7 @@ public final class Databases {
                             ? ErrorPrefix.ERR.error(Reason.DATABASE, RANGE_ERROR)
                             : ErrorPrefix.ERR
                                     .error(Reason.DATABASE, RANGE_ERROR + ": the topology has only database 0")
-                                    .withRemedy(
-                                            "raise its 'databases' setting"
-                                                    + " (not with replication, reroute or a cluster), or use /0 and a key prefix"));
+                                    .withRemedy("use database 0"));
         }
         return (int) database;
     }

@@ -29,6 +29,12 @@ public final class Notifications {
         return channel.startsWith("__") && CHANNEL.matcher(channel).lookingAt();
     }
 
+    /** Returns whether a channel that starts with a prefix can carry keyspace notifications. */
+    static boolean mayStartKeyspaceChannel(String prefix) {
+        Matcher start = CHANNEL.matcher(prefix);
+        return start.lookingAt() || start.hitEnd();
+    }
+
     /** Returns the key of a notification, or null if the message is not a notification. */
     public static byte @Nullable [] keyOf(String channel, Supplier<byte[]> payload) {
         if (!channel.startsWith("__")) {

@@ -72,11 +72,18 @@ public final class RequestKeys {
         Databases.parseTarget(table, spec, request); // rejects a MOVE or COPY to a database beyond the count
     }
 
-    /** Returns an array that starts with the key and is valid until the next call. Rejects reserved keys. */
-    byte[] read(Request request, int argument) {
+    /** Returns an array that starts with the key and is valid until the next call. */
+    public byte[] peek(Request request, int argument) {
         int length = request.length(argument);
         byte[] key = length <= scratch.length ? scratch : new byte[length];
         request.frame().getBytes(request.start(argument), key, 0, length);
+        return key;
+    }
+
+    /** Like {@link #peek}, but rejects reserved keys. */
+    byte[] read(Request request, int argument) {
+        byte[] key = peek(request, argument);
+        int length = request.length(argument);
         if (ReservedKeys.contains(key, length)) {
             String name = new String(key, 0, length, StandardCharsets.US_ASCII);
             throw new RefusedException(ErrorPrefix.ERR

@@ -139,7 +139,8 @@ public final class ReroutePolicy implements KeyPolicy, Readmission {
     private static Route refused(Node node, String reason, String remedy) {
         RouterError error = ErrorPrefix.NODEDOWN
                 .error("node " + node.quotedId() + " " + reason)
-                .withRemedy(remedy);
+                .withRemedy(remedy)
+                .withOutage(true);
         return new Route.Refused(HealthCause.NODE_DOWN, node, error);
     }
 

@@ -7,6 +7,7 @@ import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.wire.resp.Value;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -214,7 +215,7 @@ final class ReroutedWrites {
         if (flush && !fleet.identities().isTrusted(connection)) {
             // The connection predates the overflow. The next handshake rejects the server, and reports why.
             String reason = "the server must be verified before it is flushed";
-            connection.drop(reason);
+            connection.drop(DisconnectReason.of(reason));
             return CompletableFuture.failedFuture(new IllegalStateException(reason));
         }
         CompletableFuture<?> deleted = flush

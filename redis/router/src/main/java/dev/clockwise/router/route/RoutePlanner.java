@@ -160,13 +160,18 @@ public class RoutePlanner {
                 && Endpoint.of(KeyOwners.servingNode(later, policy, key, use)).equals(Endpoint.of(node));
     }
 
+    /** Returns the route that a command for a key would take. */
+    public final Route routeOf(byte[] key, KeyPolicy.Use use) {
+        return policy.route(table, requireOwner(table.placement().owner(key)), key, use);
+    }
+
     /** Returns the node that currently serves a key's reads, or {@link Node#NONE}. */
     public final Node selectReadNode(byte[] key) {
         return KeyOwners.servingNode(table, policy, key, KeyPolicy.Use.READ);
     }
 
     /** Returns whether the command runs on the unsharded node if it declares no keys. */
-    final boolean defaultsToUnshardedNode(CommandSpec spec) {
+    public final boolean defaultsToUnshardedNode(CommandSpec spec) {
         return spec.isScript()
                 && spec.routingMode() != RoutingMode.EVERY
                 && table.topology().sharding().isPresent();
@@ -210,6 +215,17 @@ public class RoutePlanner {
         return allNodes();
     }
 
+    /** Returns the nodes that a SCAN or KEYS must read: one if its pattern allows that, or else {@link #nodesWithAllKeys}. */
+    public final List<Node> nodesToList(CommandSpec spec, Request request) {
+        PatternScope scope = PatternScope.of(table.placement(), spec, request);
+        if (scope == null || !scope.isCertain()) {
+            return nodesWithAllKeys();
+        }
+        Node node = requireServed(routeOf(scope.key(), KeyPolicy.Use.READ)).node();
+        Node representative = table.sharedServers().representativeOf(node);
+        return table.oneNodePerServer().contains(representative) ? List.of(representative) : nodesWithAllKeys();
+    }
+
     /** Returns the route of each key, hashing each key once. */
     protected final List<Route.To> routes(CommandSpec spec, Request request, KeyPolicy.Use use) {
         if (spec.routingMode() == RoutingMode.CHANNEL) {
@@ -249,8 +265,7 @@ public class RoutePlanner {
 
     /** Returns the route of a key for a command that stays on its node. */
     final Route.To pinnedRoute(byte[] key) {
-        return requireServed(
-                policy.route(table, requireOwner(table.placement().owner(key)), key, KeyPolicy.Use.PINNED));
+        return requireServed(routeOf(key, KeyPolicy.Use.PINNED));
     }
 
     private static Route.To requireServed(Route route) {

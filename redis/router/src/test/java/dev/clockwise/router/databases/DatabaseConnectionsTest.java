@@ -4,6 +4,7 @@ import static dev.clockwise.testkit.TestClient.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Topology;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.topology.FixedTopologySource;
@@ -61,7 +62,10 @@ class DatabaseConnectionsTest extends GatedRouterTestBase {
         GatedClient client = start(1);
         client.roundTrips("SELECT 1;SET k v;");
         client.send("MOVE k 0;SELECT 0;SET k new;");
-        router.fleet().controlLoop().connections().disconnect("test", connection -> connection.database() == 1);
+        router.fleet()
+                .controlLoop()
+                .connections()
+                .disconnect(DisconnectReason.of("test"), connection -> connection.database() == 1);
         network.runTasks();
         assertThat(network.waiting("SET")).isZero();
         assertThat(client.replies().get(0)).startsWith("-OUTCOMEUNKNOWN");

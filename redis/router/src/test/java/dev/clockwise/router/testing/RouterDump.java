@@ -1,6 +1,7 @@
 package dev.clockwise.router.testing;
 
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.redis.RedisRouter;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
@@ -37,7 +38,7 @@ final class RouterDump {
         StringJoiner out = new StringJoiner("\n    ")
                 .add("state of " + Thread.currentThread().getName());
         // The filter sees every shared and exclusive connection, and selects none.
-        loop.connections().disconnect("", connection -> {
+        loop.connections().disconnect(DisconnectReason.of(""), connection -> {
             boolean shared =
                     loop.connections().existingShared(connection.node()).contains(connection);
             out.add((shared ? "shared " : "exclusive ") + connection.protocol() + " " + connection.status());

@@ -89,7 +89,7 @@ final class ClusterSettingsReader {
                 readTimeouts(cluster.subsection("timeouts", List.of("connect", "reply"))),
                 cluster.enumValue("together", MultiKeyRule.SAME_TAG),
                 isSetToAlternative(cluster, "transactions", "one-node", "split"),
-                isSetToAlternative(cluster, "subscribers", "shared", "exact"),
+                !isSetToAlternative(cluster, "subscribers", "exact", "shared"),
                 isSetToAlternative(cluster, "mget", "all-or-error", "partial"),
                 Set.copyOf(cluster.list("deny", ClusterSettingsReader::readDeniedCommand)),
                 readLimits(cluster.subsection("limits", LIMITS_FIELDS)),

@@ -20,6 +20,9 @@ public final class CommandSpec {
 
     private static final Set<String> EXPIRY_COMMANDS = Set.of("expire", "pexpire", "expireat", "pexpireat", "persist");
 
+    private static final Pattern POP_COMMANDS =
+            Pattern.compile("b?([lrs]pop|[lz]mpop|zpopmin|zpopmax|lmove|rpoplpush)|xreadgroup");
+
     /** The options of SET that only set an expiry, and take one argument. */
     private static final List<String> SET_EXPIRY_OPTIONS = List.of("ex", "px", "exat", "pxat");
 
@@ -38,6 +41,7 @@ public final class CommandSpec {
     private final boolean singleChannel;
     private final boolean script;
     private final boolean scriptBySha;
+    private final boolean pop;
     private final boolean mayIncreaseMemory;
     private final boolean singleNodeOnly;
 
@@ -46,6 +50,7 @@ public final class CommandSpec {
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
         this.scriptBySha = script && metadata.name().startsWith("evalsha");
+        this.pop = POP_COMMANDS.matcher(metadata.name()).matches();
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.singleNodeOnly = ModuleKeys.isSearchCommand(metadata.name());
         this.keyFinder = KeyFinder.of(metadata.name());
@@ -162,6 +167,11 @@ public final class CommandSpec {
     /** Returns whether the command loads or runs a script or function. */
     public boolean isScript() {
         return script;
+    }
+
+    /** Returns whether the command takes elements from a queue, as a worker does to get a job. */
+    public boolean isPop() {
+        return pop;
     }
 
     /** Returns whether the command is EVALSHA or EVALSHA_RO. */

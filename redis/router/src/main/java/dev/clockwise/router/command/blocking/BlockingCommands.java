@@ -82,15 +82,15 @@ public final class BlockingCommands {
         }
         backend.sendBlocking(command, call.connection, call);
         if (session.isInputClosed()) {
-            onInputClosed(command.client());
+            unblock(command.client());
         }
     }
 
     /**
-     * Unblocks the command of a client that has half-closed its connection. As in Redis, the client still receives an
-     * element that is already available.
+     * Unblocks the command of a client that has half-closed its connection, or whose router is shutting down. As in
+     * Redis, the client still receives an element that is already available.
      */
-    public void onInputClosed(ClientContext client) {
+    public void unblock(ClientContext client) {
         BlockedCall call = blockedCalls.get(client);
         if (call != null && !call.unblockRequested) {
             call.unblockRequested = true;
@@ -225,6 +225,12 @@ public final class BlockingCommands {
                     command.pending().completeWithError(redirect.clientError());
                 }
             } else {
+                boolean popped = !RedisProtocol.isNil(reply) && !RedisProtocol.isError(reply);
+                if (popped) {
+                    command.client().onPop();
+                } else if (command.session().isDraining()) {
+                    command.session().closeGracefully();
+                }
                 super.onReply(reply);
             }
         }
@@ -233,6 +239,9 @@ public final class BlockingCommands {
         protected void onFailure(Failure failure) {
             blockedCalls.remove(command.client());
             connection.abort();
+            if (command.session().isDraining()) {
+                command.session().closeGracefully();
+            }
             if (failure.kind() == Failure.Kind.UNKNOWN) {
                 super.onFailure(failure);
                 return;

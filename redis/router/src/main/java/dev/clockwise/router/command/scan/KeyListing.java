@@ -54,7 +54,9 @@ public final class KeyListing {
         RoutePlanner planner = backend.planner();
 
         planner.holdDuringCutover();
-        List<Node> nodes = planner.nodesWithAllKeys();
+        List<Node> nodes = planner.nodesToList(command.spec(), command.request());
+        int firstIndex = planner.table().oneNodePerServer().indexOf(nodes.get(0));
+        int lastIndex = firstIndex + nodes.size() - 1;
         long cursor;
         try {
             cursor = Long.parseUnsignedLong(command.request().argument(1).toString(StandardCharsets.US_ASCII));
@@ -64,8 +66,8 @@ public final class KeyListing {
         }
 
         int cursorNodeIndex = (int) (cursor & ((1 << NODE_BITS) - 1)) - nodeNumberBase(planner);
-        boolean valid = cursorNodeIndex >= 0 && cursorNodeIndex < nodes.size();
-        int index = valid ? cursorNodeIndex : 0;
+        boolean valid = cursorNodeIndex >= firstIndex && cursorNodeIndex <= lastIndex;
+        int index = valid ? cursorNodeIndex : firstIndex;
         long nodeCursor = valid ? cursor >>> NODE_BITS : 0;
         ByteBuf frame = ByteBufAllocator.DEFAULT.ioBuffer();
         RespWriter out =
@@ -77,12 +79,15 @@ public final class KeyListing {
                 out.bulkString(command.request().argument(i));
             }
         }
-        JoinedReply reply =
-                new JoinedReply(command.pending(), replies -> translateReply(command, planner, index, replies[0]), 1);
-        backend.sendRead(command, nodes.get(index), reply.newPartCall(0, frame, true));
+        JoinedReply reply = new JoinedReply(
+                command.pending(),
+                replies -> translateReply(command, planner, index, index == lastIndex, replies[0]),
+                1);
+        backend.sendRead(command, nodes.get(index - firstIndex), reply.newPartCall(0, frame, true));
     }
 
-    private ByteBuf translateReply(Command command, RoutePlanner planner, int index, ByteBuf reply) {
+    private ByteBuf translateReply(
+            Command command, RoutePlanner planner, int index, boolean isLastNode, ByteBuf reply) {
         ClientContext client = command.client();
         List<ByteBuf> elements = ValueParser.elements(reply);
         if (elements.size() != 2) {
@@ -93,8 +98,7 @@ public final class KeyListing {
         if (nodeCursor >>> CURSOR_BITS != 0) {
             return cursorTooLarge(nodeCursor);
         }
-        boolean scanComplete = nodeCursor == 0
-                && index + 1 == planner.table().oneNodePerServer().size();
+        boolean scanComplete = nodeCursor == 0 && isLastNode;
         long nextIndex = nodeCursor == 0 ? index + 1L : index;
         long next = scanComplete ? 0 : (nodeCursor << NODE_BITS) | (nodeNumberBase(planner) + nextIndex);
         List<ByteBuf> keys =
@@ -137,9 +141,9 @@ public final class KeyListing {
     public void handleKeys(Command command, Backend backend) {
         RoutePlanner planner = backend.planner();
         planner.holdDuringCutover();
-        List<Node> nodes = planner.nodesWithAllKeys();
+        List<Node> nodes = planner.nodesToList(command.spec(), command.request());
         JoinedReply joined = new JoinedReply(
-                command.pending(), replies -> mergeVisible(command.client(), planner, replies), nodes.size());
+                command.pending(), replies -> mergeVisible(command.client(), planner, nodes, replies), nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
             backend.sendRead(
                     command,
@@ -148,14 +152,13 @@ public final class KeyListing {
         }
     }
 
-    private ByteBuf mergeVisible(ClientContext client, RoutePlanner planner, ByteBuf[] replies) {
+    private ByteBuf mergeVisible(ClientContext client, RoutePlanner planner, List<Node> nodes, ByteBuf[] replies) {
         List<ByteBuf> keys = new ArrayList<>();
         for (int i = 0; i < replies.length; i++) {
             if (RedisProtocol.isError(replies[i])) {
                 return replies[i].retainedDuplicate();
             }
-            keys.addAll(
-                    filterVisible(planner, planner.table().oneNodePerServer().get(i), replies[i]));
+            keys.addAll(filterVisible(planner, nodes.get(i), replies[i]));
         }
         return ReplyMerger.array(keys, client);
     }

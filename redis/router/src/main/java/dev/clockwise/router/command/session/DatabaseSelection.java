@@ -4,13 +4,22 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.fleet.FailurePolicy;
+import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.route.Databases;
+import dev.clockwise.router.route.RefusedException;
+import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.CommandSpec;
+import dev.clockwise.wire.resp.Request;
+import java.util.Set;
 
 /**
- * Applies the outcome of a client's SELECT. Some clients ignore a rejection, and would then flush another application's
- * database instead of their own. Confined to the session's event loop.
+ * Applies the outcome of a client's SELECT. Some clients ignore a rejection, and would then read and overwrite another
+ * application's keys. Confined to the session's event loop.
  */
 public final class DatabaseSelection {
+    /** The commands that read the selected database without naming a key. */
+    private static final Set<String> KEYLESS_READS = Set.of("scan", "keys", "randomkey", "dbsize");
 
     private final ClientSession session;
     private boolean rejected;
@@ -19,26 +28,57 @@ public final class DatabaseSelection {
         this.session = session;
     }
 
+    /** Executes a SELECT, or throws {@link RefusedException}. */
+    void select(RoutingTable table, Request request) {
+        try {
+            select(Databases.parse(table, request, 1));
+        } catch (RefusedException refused) {
+            RouterError error = refused.error();
+            throw error.reason() == Reason.DATABASE && table.topology().databases() == 1
+                    ? new RefusedException(error.withRemedy(remedy(table)))
+                    : refused;
+        }
+    }
+
     void select(int database) {
         session.setDatabase(database);
         rejected = false;
     }
 
     /** Called for each command that the router rejects. */
-    public void onRejected(CommandSpec spec) {
-        rejected |= spec.name().equals("select");
+    public void onRejected(CommandSpec spec, Request request) {
+        rejected |= Databases.selectsAnother(spec, request, session.database());
     }
 
-    /** Returns whether a command is FLUSHDB and the client's last SELECT was rejected. */
-    public boolean isUnsafeFlush(CommandSpec spec) {
-        return rejected && spec.name().equals("flushdb");
+    /** Returns whether a command uses the selected database although the client's last SELECT was rejected. */
+    public boolean refuses(CommandSpec spec) {
+        return rejected
+                && (spec.kind() == CommandKind.KEYLESS
+                        ? KEYLESS_READS.contains(spec.name())
+                        : !spec.name().equals("flushall"));
     }
 
-    public RouterError unsafeFlushError() {
-        String problem = "FLUSHDB is refused: this connection's last SELECT was rejected, so it would flush database "
-                + session.database();
+    /** Returns the error for a command that this selection {@link #refuses}. */
+    public RouterError refusal(RoutingTable table) {
         return ErrorPrefix.ERR
-                .error(Reason.DATABASE, problem)
-                .withRemedy("check the topology's 'databases' setting, then send SELECT again or reconnect");
+                .error(
+                        Reason.DATABASE,
+                        "this connection's last SELECT was rejected, so the command would use database "
+                                + session.database() + ": it was not executed")
+                .withRemedy(remedy(table) + ", and then send SELECT again or reconnect");
+    }
+
+    private String remedy(RoutingTable table) {
+        String usePrefix = "use database 0 with a key prefix";
+        if (table.isCluster()) {
+            return usePrefix + " (a Redis Cluster has no other)";
+        } else if (table.membership() != null) {
+            return usePrefix + " (replication supports no other)";
+        } else if (session.loop().options().policy() == FailurePolicy.REROUTE) {
+            return usePrefix + " (the reroute policy supports no other)";
+        }
+        int count = table.topology().databases();
+        return "raise the topology's 'databases' setting with clockwise move --databases, or "
+                + (count == 1 ? usePrefix : "use a database below " + count);
     }
 }

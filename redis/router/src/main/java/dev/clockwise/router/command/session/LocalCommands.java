@@ -5,7 +5,6 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.fleet.RoutingTable;
-import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
@@ -29,7 +28,7 @@ public final class LocalCommands {
         switch (command.spec().name()) {
             case "hello" -> authCommands.hello(client, command);
             case "select" -> {
-                client.selection().select(Databases.parse(table, command.request(), 1));
+                client.selection().select(table, command.request());
                 command.reply("OK");
             }
             case "auth" -> authCommands.auth(client, command);

@@ -4,9 +4,12 @@ import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.catalog.ScriptCache;
 import dev.clockwise.router.channels.Subscriptions;
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.command.outage.OutageHandler;
 import dev.clockwise.router.command.transaction.Transaction;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.resp.RespWriter;
+import java.util.function.Supplier;
 
 /**
  * The Redis state of a client connection: user, name, transaction, scripts and subscriptions. Confined to the session's event
@@ -17,16 +20,22 @@ public abstract class RedisClient extends ClientContext {
     private final Subscriptions subscriptions;
     private final DatabaseSelection selection;
     private final ClientScripts scripts;
+    private final OutageHandler outages;
     private String user = Authenticator.DEFAULT_USER;
     private String name = "";
 
     protected RedisClient(
-            ClientSession session, ScriptCache scriptCache, boolean splitTransactions, boolean exactSubscribers) {
+            ClientSession session,
+            ScriptCache scriptCache,
+            Supplier<CommandTable> commands,
+            boolean splitTransactions,
+            boolean exactSubscribers) {
         super(session);
         this.transaction = new Transaction(this, splitTransactions);
         this.subscriptions = new Subscriptions(session, exactSubscribers);
         this.selection = new DatabaseSelection(session);
         this.scripts = new ClientScripts(scriptCache, session.id());
+        this.outages = new OutageHandler(this, transaction, commands);
     }
 
     public final Transaction transaction() {
@@ -43,6 +52,10 @@ public abstract class RedisClient extends ClientContext {
 
     public final ClientScripts scripts() {
         return scripts;
+    }
+
+    public final OutageHandler outages() {
+        return outages;
     }
 
     /** Returns the user of the last successful login. */

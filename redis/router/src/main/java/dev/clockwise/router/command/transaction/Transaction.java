@@ -90,6 +90,11 @@ public final class Transaction {
         return watch.isActive();
     }
 
+    /** Returns the watched and queued keys and channels. */
+    public List<byte[]> keys() {
+        return body.keys();
+    }
+
     /** Returns the approximate memory in use. */
     public long bytes() {
         return body.bytes();

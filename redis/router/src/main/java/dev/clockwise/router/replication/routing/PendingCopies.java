@@ -79,8 +79,8 @@ final class PendingCopies implements Replicator.Callback {
     }
 
     @Override
-    public void onFailed(String reason) {
-        error = isRead
+    public void onFailed(String reason, boolean primaryLost) {
+        RouterError unconfirmed = isRead
                 ? ErrorPrefix.TRYAGAIN
                         .error("the replicas did not confirm this read")
                         .withDetail(reason, "")
@@ -89,6 +89,7 @@ final class PendingCopies implements Replicator.Callback {
                         .error("the command may have been executed, but the replicas did not confirm it")
                         .withDetail(reason, "")
                         .withRemedy(Remedy.afterColon("read the key before you resend the command"));
+        error = unconfirmed.withOutage(primaryLost);
         onCopied(0);
     }
 }

@@ -70,7 +70,9 @@ public final class ReplicaPolicy implements KeyPolicy {
         ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key);
         Holder primary = replicaSet.primary();
         if (primary == null) {
-            return new Route.Refused(HealthCause.NO_IN_SYNC_COPY, Node.NONE, noInSyncCopyError(membership, replicaSet));
+            RouterError error = noInSyncCopyError(membership, replicaSet);
+            return new Route.Refused(
+                    HealthCause.NO_IN_SYNC_COPY, Node.NONE, error.withOutage(error.prefix() == ErrorPrefix.NODEDOWN));
         }
         Route route = use == Use.READ
                 ? routeRead(membership, replicaSet, primary)
@@ -150,7 +152,8 @@ public final class ReplicaPolicy implements KeyPolicy {
     private static RouterError nodeDownError(Membership membership, Holder holder, String effect) {
         return ErrorPrefix.NODEDOWN
                 .error(holder + " is down")
-                .withDetail(String.valueOf(membership.unreachableReason(holder)), effect + ": nothing was sent");
+                .withDetail(String.valueOf(membership.unreachableReason(holder)), effect + ": nothing was sent")
+                .withOutage(true);
     }
 
     private static Route heldOrRefused(Membership membership, HealthCause cause, Node node, RouterError error) {

@@ -143,7 +143,7 @@ final class ReplicatedFlush implements Replicator.Callback {
             if (failure == null) {
                 onCopied(0);
             } else {
-                onFailed(NodeClient.CommandFailure.of(failure).error());
+                onFailed(NodeClient.CommandFailure.of(failure).error(), false);
             }
         });
     }
@@ -156,7 +156,7 @@ final class ReplicatedFlush implements Replicator.Callback {
     }
 
     @Override
-    public void onFailed(String reason) {
+    public void onFailed(String reason, boolean primaryLost) {
         problem = reason;
         onCopied(0);
     }

@@ -1,0 +1,71 @@
+package dev.clockwise.router.command;
+
+import dev.clockwise.router.catalog.CommandDiscovery;
+import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.PendingReply;
+import dev.clockwise.router.command.outage.OutageHandler;
+import dev.clockwise.router.command.session.RedisClient;
+import dev.clockwise.router.error.ErrorPrefix;
+import dev.clockwise.router.error.RouterError;
+import dev.clockwise.wire.resp.Request;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Handles one client's requests that do not match the command table. The nodes may have newer commands or options than
+ * the built-in table, so such a request waits until they have been asked. Confined to the client's event loop.
+ */
+final class UnknownCommands {
+    private static final RouterError NOT_DISCOVERED_ERROR = ErrorPrefix.NODEDOWN
+            .error("the router does not know this command, and no node has listed its commands yet: nothing was sent")
+            .withOutage(true);
+
+    private final RedisClient client;
+    private final CommandDiscovery discovery;
+
+    /** The number of the last request that has waited for an unreachable node. */
+    private long waitedRequest;
+
+    UnknownCommands(RedisClient client, CommandDiscovery discovery) {
+        this.client = client;
+        this.discovery = discovery;
+    }
+
+    /** Suspends the client and returns true if the command table may be about to change. */
+    boolean tryAwaitDiscovery(Request request) {
+        ClientSession session = client.session();
+        CompletableFuture<Void> queries = discovery.runningQueries();
+        if (isHttp(request)) {
+            return false;
+        } else if (!queries.isDone()) {
+            session.suspendUntil(queries);
+            return true;
+        } else if (discovery.firstAnswer().isDone()
+                || !client.outages().expectsSingleServer()
+                || waitedRequest == session.requests().count()) {
+            return false;
+        }
+        waitedRequest = session.requests().count();
+        CompletableFuture<Void> timeout = new CompletableFuture<>();
+        session.loop().schedule(OutageHandler.WAIT_NANOS, () -> timeout.complete(null));
+        session.suspendUntil(CompletableFuture.anyOf(discovery.firstAnswer(), timeout));
+        return true;
+    }
+
+    /** Returns the error for a command that is not in the table. */
+    RouterError errorFor(Request request, PendingReply pending) {
+        if (isHttp(request)) {
+            client.session().closeGracefully();
+            return ErrorPrefix.ERR.error("this is a Redis port, not an HTTP port: closing the connection");
+        } else if (!discovery.firstAnswer().isDone()) {
+            pending.setClosesOnOutage(client.outages().expectsSingleServer());
+            return NOT_DISCOVERED_ERROR;
+        }
+        return RouterError.asInRedis(discovery.table().unknownCommandError(request))
+                .redactedAs("unknown command or subcommand …");
+    }
+
+    /** Detects cross-protocol scripting: a web page can make a browser send Redis commands as lines of an HTTP request. */
+    private static boolean isHttp(Request request) {
+        return request.argumentEquals(0, "post") || request.argumentEquals(0, "host:");
+    }
+}

@@ -1,0 +1,46 @@
+package dev.clockwise.router.command.outage;
+
+import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether a connection has used the keys of more than one node. It compares owners, so a failover or a move of
+ * its keys does not count as a second node. Confined to the client's event loop.
+ */
+final class NodeUsage {
+    private byte[] firstKey = {};
+
+    /** The placement in which {@link #firstOwner} was looked up; null before the first key. */
+    private @Nullable Placement placement;
+
+    private Node firstOwner = Node.NONE;
+    private boolean severalNodes;
+
+    boolean hasUsedSeveralNodes() {
+        return severalNodes;
+    }
+
+    /** Records keys, and returns whether all of them are unsharded or have a tag prefix. */
+    boolean record(Placement current, List<byte[]> keys) {
+        boolean together = true;
+        for (byte[] key : keys) {
+            together &= record(current, key, key.length);
+        }
+        return together;
+    }
+
+    /** Like {@link #record(Placement, List)}, for the key in the first {@code length} bytes of an array. */
+    @SuppressWarnings("ReferenceEquality") // a placement is replaced, not changed
+    boolean record(Placement current, byte[] key, int length) {
+        if (placement != current) {
+            firstKey = placement == null ? Arrays.copyOf(key, length) : firstKey;
+            placement = current;
+            firstOwner = current.owner(firstKey);
+        }
+        severalNodes |= !current.owner(key, 0, length).equals(firstOwner);
+        return !current.isSharded(key, 0, length) || current.keyHash().tagPrefixLength(key, 0, length) > 0;
+    }
+}
