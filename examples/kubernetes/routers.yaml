@@ -64,3 +64,5 @@ metadata: { name: clockwise }
 spec:
   selector: { app: clockwise }
   ports: [{ name: redis, port: 7379 }]
+  # A Celery worker can lose a job if a restart closes only some of its connections.
+  sessionAffinity: ClientIP

@@ -161,7 +161,7 @@ class FrameworksTrialTest {
     @Tag("exhaustive")
     void socketIoBroadcastsArriveOnceDuringMove() throws Throwable {
         String nodePath = nodePathFor("socket.io", "socket.io-client", "@socket.io/redis-adapter", "ioredis");
-        fixture.start("socket.io with its Redis adapter", "subscribers: exact");
+        fixture.start("socket.io with its Redis adapter");
         fixture.addNodeWhileRunning(startNodeWorkload("socket-io.js", nodePath), "PUBSUB CHANNELS socket.io-request*");
     }
 

@@ -219,7 +219,7 @@ class LocalRouterTest {
                 direct.call("FLUSHALL"); // removes the record of that router's owners
             }
         }
-        LocalRouter router = start(SLOTS_PLACEMENT, 1, Option.EXACT_SUBSCRIBERS);
+        LocalRouter router = start(SLOTS_PLACEMENT, 1);
         List<TestClient> subscribers = List.of(connect(router), connect(router), connect(router));
         for (TestClient subscriber : subscribers) {
             assertThat(subscriber.call("SUBSCRIBE " + channel)).endsWith(":1\r\n");
@@ -236,6 +236,27 @@ class LocalRouterTest {
         subscribers.get(0).close();
         await().untilAsserted(() ->
                 assertThat(client.call("PUBSUB NUMSUB " + channel)).endsWith(":2\r\n"));
+    }
+
+    @Test
+    void sharedSubscribersCountAsOne() throws Exception {
+        LocalRouter router = start(SLOTS_PLACEMENT, 1, Option.SHARED_SUBSCRIBERS);
+        for (int i = 0; i < 3; i++) {
+            assertThat(connect(router).call("SUBSCRIBE news")).endsWith(":1\r\n");
+        }
+        assertThat(connect(router).call("PUBLISH news hello")).isEqualTo(":1\r\n");
+    }
+
+    @Test
+    void closingTheRouterSendsNoErrorToABlockedClient() throws Exception {
+        LocalRouter router = start(SLOTS_PLACEMENT, 1);
+        TestClient client = connect(router);
+        client.send("BLPOP", "queue", "0");
+        await().until(() -> callServer(0, "INFO clients").contains("blocked_clients:1"));
+
+        router.close();
+
+        assertThat(client.isClosed()).isTrue();
     }
 
     @Test

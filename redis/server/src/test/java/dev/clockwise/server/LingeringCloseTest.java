@@ -75,7 +75,7 @@ class LingeringCloseTest {
                 direct.call("RPUSH jobs late");
                 drainCompletion = drain(router);
                 await().until(() -> router.listener().clients().all().stream()
-                        .allMatch(client -> client.session().isClosing()));
+                        .allMatch(client -> client.session().isDraining()));
                 Thread.sleep(firstJobDuration.toMillis());
 
                 for (int job = 0; job < IN_FLIGHT; job++) {

@@ -269,7 +269,8 @@ class PerClusterSettingsTest {
             assertThat(client.call(command)).startsWith("-NOPERM");
             assertThat(client.call("EXEC")).startsWith("-EXECABORT");
         }
-        assertThat(client.call("FLUSHDB")).startsWith("-ERR FLUSHDB is refused");
+        assertThat(client.call("FLUSHDB")).contains("last SELECT was rejected");
+        assertThat(client.call("RESET")).isEqualTo("+RESET\r\n");
         assertThat(client.call("SCRIPT EXISTS 0")).isEqualTo("*1\r\n:0\r\n");
         assertThat(client.call("GET k")).isEqualTo(TestClient.bulk("v"));
     }

@@ -9,16 +9,14 @@ import dev.clockwise.server.front.RejectionReason;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests idle timeouts and draining for blocked and subscribed clients, against a real Redis. */
+/** Tests idle timeouts for blocked and subscribed clients, against a real Redis. */
 @Tag("long")
 class WaitingClientsTest {
 
@@ -90,27 +88,5 @@ class WaitingClientsTest {
                     .isTrue();
             assertThat(router.count(RejectionReason.IDLE)).isEqualTo(3);
         }
-    }
-
-    @Test
-    void drainWaitsOnlyForPendingReplies() throws Exception {
-        RedisServer redis = fleet.startServer();
-        ServedRouter router = startRouter(redis, "");
-        TestClient direct = fleet.add(new TestClient(redis.port()));
-        TestClient servedClient = router.openClient();
-        TestClient blockedClient = router.openClient();
-        TestClient idleClient = router.openClient();
-        assertThat(idleClient.call("PING")).isEqualTo("+PONG\r\n");
-        servedClient.send(TestClient.request(TestClient.splitArguments("BLPOP list 0")));
-        blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP none 0")));
-        awaitBlocked(direct, 2);
-        CompletableFuture<Void> drainCompletion =
-                CompletableFuture.runAsync(() -> router.server().drain(Duration.ofSeconds(2)));
-        assertThat(idleClient.isClosed()).isTrue();
-        assertThat(direct.call("RPUSH list v")).isEqualTo(":1\r\n");
-        assertThat(readReply(servedClient)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
-        assertThat(servedClient.isClosed()).isTrue();
-        drainCompletion.get();
-        awaitBlocked(direct, 0);
     }
 }

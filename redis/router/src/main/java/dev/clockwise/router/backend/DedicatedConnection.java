@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * Confined to one event loop.
  */
 public final class DedicatedConnection {
-    private static final Pattern CONTROL_COMMANDS = Pattern.compile("(?i)[ps]?(un)?subscribe|ping|xrevrange");
+    private static final Pattern CONTROL_COMMANDS = Pattern.compile("(?i)[ps]?(un)?subscribe|ping|info|xrevrange");
 
     private final FleetLoop loop;
     private final NodeConnection connection;
@@ -89,7 +89,7 @@ public final class DedicatedConnection {
         connection.announceVersion();
     }
 
-    /** Sends a subscription command, PING or XREVRANGE. */
+    /** Sends a subscription command, PING, INFO or XREVRANGE. */
     public CompletableFuture<Value> sendControl(String command, Object... arguments) {
         if (!CONTROL_COMMANDS.matcher(command).matches()) {
             throw new IllegalArgumentException(command + " must be sent through the backend");

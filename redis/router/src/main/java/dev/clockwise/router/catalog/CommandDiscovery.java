@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.RedisProtocol;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.fleet.TableWatcher;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +74,7 @@ public final class CommandDiscovery implements TableWatcher {
     private final Map<Endpoint, String> versions = new HashMap<>();
 
     private volatile String version = BUILT_IN_VERSION;
+    private volatile @Nullable RouterError lastFailure;
 
     private CommandDiscovery(FleetLoop loop) {
         this.loop = loop;
@@ -112,6 +115,11 @@ public final class CommandDiscovery implements TableWatcher {
     /** Returns a future that completes when the table includes the reply of some node. */
     public CompletableFuture<Void> firstAnswer() {
         return firstAnswer;
+    }
+
+    /** Returns the error of the last failed query if no node has answered yet, or else null. */
+    public @Nullable RouterError failureOfAllNodes() {
+        return firstAnswer.isDone() ? null : lastFailure;
     }
 
     /** Queries a server that has become reachable, or has restarted and so may have been upgraded. */
@@ -171,6 +179,7 @@ public final class CommandDiscovery implements TableWatcher {
                 },
                 failure -> {
                     unanswered.add(Endpoint.of(node));
+                    lastFailure = failure.error();
                     done.complete(null);
                     loop.schedule(BACKOFF.delayNanos(attempt), () -> retry(node, attempt + 1));
                 }));

@@ -1,14 +1,12 @@
 package dev.clockwise.router.channels;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.node.Endpoint;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * The nodes on which a topic has lost its subscription, while it continues on the others. Reports when one of them
@@ -20,34 +18,33 @@ final class MissingNodes {
 
     private final FleetLoop loop;
     private final BooleanSupplier isClosed;
-    private final Consumer<ErrorReply> onReturn;
+
     private final Set<Endpoint> missing = new HashSet<>();
 
-    /** Creates an empty set. {@code onReturn} receives the error with which the node was lost. */
-    MissingNodes(FleetLoop loop, BooleanSupplier isClosed, Consumer<ErrorReply> onReturn) {
+    MissingNodes(FleetLoop loop, BooleanSupplier isClosed) {
         this.loop = loop;
         this.isClosed = isClosed;
-        this.onReturn = onReturn;
     }
 
-    void add(Node node, ErrorReply cause) {
+    /** Adds a node, unless it is already missing. {@code onReturn} runs once, unless the topic closes first. */
+    void add(Node node, Runnable onReturn) {
         if (missing.add(Endpoint.of(node))) {
-            checkLater(node, cause);
+            checkLater(node, onReturn);
         }
     }
 
-    private void checkLater(Node node, ErrorReply cause) {
+    private void checkLater(Node node, Runnable onReturn) {
         loop.schedule(CHECK_INTERVAL_NANOS, () -> {
             boolean isServing =
                     loop.table().serving().stream().map(Endpoint::of).anyMatch(Endpoint.of(node)::equals);
             if (isClosed.getAsBoolean()) {
                 return;
             }
-            if (isServing && !loop.connections().isConnected(node)) {
-                checkLater(node, cause);
+            if (isServing && !loop.isConnected(node)) {
+                checkLater(node, onReturn);
             } else {
                 missing.remove(Endpoint.of(node));
-                onReturn.accept(cause);
+                onReturn.run();
             }
         });
     }

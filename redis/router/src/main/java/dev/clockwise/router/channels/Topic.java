@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.fleet.MovingKeys;
-import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.Notifications;
@@ -267,36 +266,51 @@ final class Topic {
             return;
         }
         if (missingNodes == null) {
-            missingNodes = new MissingNodes(hub.loop(), this::isClosed, this::onNodeReturned);
+            missingNodes = new MissingNodes(hub.loop(), this::isClosed);
         }
-        missingNodes.add(connection.node(), error);
+        missingNodes.add(connection.node(), () -> onNodeReturned(connection, error));
         completeIfReady();
     }
 
     private boolean canContinueWithout(Node node) {
-        Node soleOwner = soleOwner();
+        PatternScope scope = scope();
+        Node addressed =
+                scope == null ? Node.NONE : KeyOwners.ownerOf(hub.loop().adoptedTable(), scope.key());
         return spansAllNodes()
                 && nodeSubscriptions.values().stream().anyMatch(subscription -> subscription.currentOwner)
-                && (soleOwner == null || !MovingKeys.server(soleOwner).equals(MovingKeys.server(node)));
+                && (addressed.isNone() || !MovingKeys.server(addressed).equals(MovingKeys.server(node)));
     }
 
-    /** Returns the node that owns every channel of this pattern, or null if there is none. */
-    private @Nullable Node soleOwner() {
-        RoutingTable table = hub.loop().adoptedTable();
-        byte[] channel = kind == Kind.PATTERN
-                ? PatternScope.soleChannelOf(table.placement(), name.getBytes(StandardCharsets.ISO_8859_1))
+    private @Nullable PatternScope scope() {
+        return kind == Kind.PATTERN
+                ? PatternScope.ofChannels(
+                        hub.loop().adoptedTable().placement(), name.getBytes(StandardCharsets.ISO_8859_1))
                 : null;
-        Node owner = channel == null ? Node.NONE : KeyOwners.ownerOf(table, channel);
-        return owner.isNone() ? null : owner;
     }
 
-    /** Disconnects the subscribers if they may have missed messages of the node, or else subscribes there again. */
-    private void onNodeReturned(ErrorReply cause) {
-        if (soleOwner() == null) {
+    /**
+     * Disconnects the subscribers if they may have missed messages of a node, or else subscribes there again. If only a
+     * channel that follows its hash tag could match, they are kept when the node shows that it had no messages at all,
+     * because a needless disconnect can cost a Celery worker a job.
+     */
+    private void onNodeReturned(SubscriberConnection lost, ErrorReply cause) {
+        PatternScope scope = scope();
+        if (scope == null || (!scope.isCertain() && lost.hasReceivedMessage())) {
             fail(cause, true);
-        } else {
-            hub.subscribeOnOwners(hub.loop().adoptedTable(), this);
+            return;
         }
+        hub.subscribeOnOwners(hub.loop().adoptedTable(), this);
+        if (scope.isCertain()) {
+            return;
+        }
+        SubscriberConnection restored = hub.findConnection(lost.node());
+        CompletableFuture<Boolean> mayHaveMissed =
+                restored == null ? CompletableFuture.completedFuture(true) : restored.mayHavePublished();
+        CompletableFuture<?> unused = mayHaveMissed.thenAccept(missed -> {
+            if (missed) {
+                fail(cause, true);
+            }
+        });
     }
 
     /** Called when a node rejects the subscription or cannot be reached. */

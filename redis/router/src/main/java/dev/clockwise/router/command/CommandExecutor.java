@@ -178,6 +178,9 @@ final class CommandExecutor {
             Failure failure = command.firstFailure();
             if (failure != null && overtaken) {
                 command.request().release();
+                if (!loop.mayHaveOutage() && !command.session().isClosing()) {
+                    command.pending().setClosesOnOutage(false); // the later commands have another server to go to
+                }
                 command.pending().completeWithError(failure.error());
             } else if (command.pending().isDropped() || waiting.containsKey(client)) {
                 enqueue(client, command);

@@ -45,6 +45,12 @@ public final class RedisCommands {
     /** A client that has popped within this time may be about to record the job, and is served during a drain. */
     private static final long RECENT_POP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * Lets a drain cancel the blocked commands before it closes the subscribers. When Celery loses a subscription, it also
+     * discards its other connections, with any job that one of them pops meanwhile.
+     */
+    private static final long SUBSCRIBER_DRAIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final CommandExecutor executor;
@@ -299,7 +305,13 @@ public final class RedisCommands {
         public boolean onDrain() {
             resumeIfAwaitingNode();
             blocking.unblock(this);
-            return isBlocked() || hasPoppedWithin(RECENT_POP_NANOS);
+            if (isBlocked() || hasPoppedWithin(RECENT_POP_NANOS)) {
+                return true;
+            }
+            if (isSubscribed()) {
+                loop.schedule(SUBSCRIBER_DRAIN_DELAY_NANOS, session()::closeGracefully);
+            }
+            return isSubscribed();
         }
 
         @Override

@@ -15,10 +15,6 @@ import java.util.concurrent.CompletableFuture;
  * the built-in table, so such a request waits until they have been asked. Confined to the client's event loop.
  */
 final class UnknownCommands {
-    private static final RouterError NOT_DISCOVERED_ERROR = ErrorPrefix.NODEDOWN
-            .error("the router does not know this command, and no node has listed its commands yet: nothing was sent")
-            .withOutage(true);
-
     private final RedisClient client;
     private final CommandDiscovery discovery;
 
@@ -39,7 +35,10 @@ final class UnknownCommands {
         } else if (!queries.isDone()) {
             session.suspendUntil(queries);
             return true;
-        } else if (discovery.firstAnswer().isDone()
+        }
+        RouterError failure = discovery.failureOfAllNodes();
+        if (failure == null
+                || !failure.isOutage()
                 || !client.outages().expectsSingleServer()
                 || waitedRequest == session.requests().count()) {
             return false;
@@ -56,9 +55,14 @@ final class UnknownCommands {
         if (isHttp(request)) {
             client.session().closeGracefully();
             return ErrorPrefix.ERR.error("this is a Redis port, not an HTTP port: closing the connection");
-        } else if (!discovery.firstAnswer().isDone()) {
+        }
+        RouterError failure = discovery.failureOfAllNodes();
+        if (failure != null) {
             pending.setClosesOnOutage(client.outages().expectsSingleServer());
-            return NOT_DISCOVERED_ERROR;
+            return ErrorPrefix.NODEDOWN
+                    .error("no node has listed its commands yet")
+                    .withDetail(failure.problem().text(), "")
+                    .withOutage(failure.isOutage());
         }
         return RouterError.asInRedis(discovery.table().unknownCommandError(request))
                 .redactedAs("unknown command or subcommand …");

@@ -141,7 +141,11 @@ public final class Dialer {
                 .whenCompleteAsync(
                         (primary, error) -> {
                             if (error != null) {
-                                link.fail(DisconnectReason.of(NodeLink.describe(error.getCause())));
+                                String problem = NodeLink.describe(error.getCause());
+                                link.fail(
+                                        error.getCause() instanceof PrimaryTracker.RejectedException
+                                                ? DisconnectReason.ofUnexpectedReply(problem)
+                                                : DisconnectReason.of(problem));
                             } else {
                                 connect(address.withServer(primary.host(), primary.port()), link, forClient);
                             }

@@ -204,7 +204,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 onFrame(frame);
             }
         } catch (ProtocolException e) {
-            fail(DisconnectReason.ofProtocolError("the server violated the protocol: " + e.getMessage()));
+            fail(DisconnectReason.ofUnexpectedReply("the server violated the protocol: " + e.getMessage()));
         }
         if (partial != null && !closed) {
             partial.consume(unread);
@@ -329,10 +329,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
 
     static DisconnectReason tlsFailure(@Nullable Throwable cause) {
         String reason = describe(cause);
+        // A server that is shutting down resets the connections that it has not accepted yet.
+        boolean isNetworkFailure = cause instanceof SslHandshakeTimeoutException
+                || (cause instanceof IOException && !(cause instanceof SSLException));
         return new DisconnectReason(
-                cause instanceof SslHandshakeTimeoutException
-                        ? DisconnectReason.Kind.OTHER
-                        : DisconnectReason.Kind.REFUSED,
+                isNetworkFailure ? DisconnectReason.Kind.OTHER : DisconnectReason.Kind.REFUSED,
                 "TLS connection failed: " + reason + tlsRemedy(reason));
     }
 

@@ -23,6 +23,15 @@ public interface PrimaryTracker {
         }
     }
 
+    /** Fails {@link #primary} if the trackers answer, but reject the query or contradict each other. */
+    final class RejectedException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        public RejectedException(String message) {
+            super(message);
+        }
+    }
+
     /** Returns the server that a new channel should connect to. */
     CompletableFuture<Server> primary();
 

@@ -2,11 +2,9 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
-import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.connection.RedisProtocol;
-import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.io.DescriptorBudget;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.node.DisconnectReason;
@@ -148,22 +146,6 @@ public final class ConnectionRegistry {
                 .toList();
     }
 
-    /** Returns the outage that fails the commands for a node at once, or null if there is none. */
-    public @Nullable RouterError outageOf(Node node) {
-        for (NodeConnection connection : existingShared(node)) {
-            Failure failure = connection.immediateFailure();
-            if (failure != null && failure.error().isOutage()) {
-                return failure.error();
-            }
-        }
-        return null;
-    }
-
-    /** Returns whether the shared connection to a node is established. */
-    public boolean isConnected(Node node) {
-        return existingShared(node).stream().anyMatch(NodeConnection::isReady);
-    }
-
     private SharedConnections sharedWith(Node node) {
         return Objects.requireNonNullElseGet(sharedByEndpoint.get(Endpoint.of(node)), SharedConnections::new);
     }
@@ -262,7 +244,7 @@ public final class ConnectionRegistry {
 
         @Override
         public void onConnectFailed(Node node, DisconnectReason reason) {
-            if (!reason.equals(logged) && isConnected(node)) {
+            if (!reason.equals(logged) && loop.isConnected(node)) {
                 logged = reason;
                 LOG.warn("commands for database {} of node {} fail: {}", database, node.quotedId(), reason.text());
             }

@@ -2,11 +2,13 @@ package dev.clockwise.router.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.connection.Dialer;
+import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.connection.NodeObserver;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.connection.ResolvingEnvironment;
 import dev.clockwise.router.connection.RoutingVersions;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.io.BackgroundTasks;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.io.LoopClock;
@@ -232,6 +234,22 @@ public final class FleetLoop {
     public boolean mayHaveOutage() {
         Membership membership = table.membership();
         return !unreachable.isEmpty() || table.isRerouting() || (membership != null && !membership.isHealthy());
+    }
+
+    /** Returns the outage that fails the commands for a node at once, or null if there is none. */
+    public @Nullable RouterError outageOf(Node node) {
+        for (NodeConnection connection : connections.existingShared(node)) {
+            Failure failure = connection.immediateFailure();
+            if (failure != null && failure.error().isOutage()) {
+                return failure.error();
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the shared connection to a node is established. */
+    public boolean isConnected(Node node) {
+        return connections.existingShared(node).stream().anyMatch(NodeConnection::isReady);
     }
 
     /** Returns whether the node has a {@link #connectFailure} of this kind. Thread-safe. */

@@ -41,8 +41,8 @@ public record DisconnectReason(
         CLOSED_BY_PEER,
         /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */
         REFUSED,
-        /** The server sent a malformed or unexpected reply. */
-        PROTOCOL_ERROR,
+        /** The server sent a malformed reply, or an error that makes the channel unusable. */
+        UNEXPECTED_REPLY,
         /** The server has seen a newer topology than this process. */
         FENCED,
         /** The server has seen a newer topology than the store. */
@@ -62,8 +62,8 @@ public record DisconnectReason(
         return new DisconnectReason(Kind.OTHER, text);
     }
 
-    public static DisconnectReason ofProtocolError(String text) {
-        return new DisconnectReason(Kind.PROTOCOL_ERROR, text);
+    public static DisconnectReason ofUnexpectedReply(String text) {
+        return new DisconnectReason(Kind.UNEXPECTED_REPLY, text);
     }
 
     /**
@@ -74,7 +74,7 @@ public record DisconnectReason(
         return switch (kind) {
             case TIMEOUT, NOT_LISTENING, CLOSED_BY_PEER, DATA_LOST, WRONG_SERVER, OTHER -> true;
             case REFUSED -> equals(REPLICA) || text.contains("LOADING ");
-            case BUSY, PROTOCOL_ERROR, FENCED, STORE_BEHIND, STORE_UNREADABLE -> false;
+            case BUSY, UNEXPECTED_REPLY, FENCED, STORE_BEHIND, STORE_UNREADABLE -> false;
         };
     }
 

@@ -3,6 +3,7 @@ package dev.clockwise.router.route;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
@@ -33,9 +34,25 @@ public final class Databases {
                             ? ErrorPrefix.ERR.error(Reason.DATABASE, RANGE_ERROR)
                             : ErrorPrefix.ERR
                                     .error(Reason.DATABASE, RANGE_ERROR + ": the topology has only database 0")
-                                    .withRemedy("use database 0"));
+                                    .withRemedy(
+                                            "raise its 'databases' setting (not with replication, reroute or a cluster)"));
         }
         return (int) database;
+    }
+
+    /** Returns what a client that needs another database can do with this backend and policy. */
+    public static String remedy(RoutingTable table, FailurePolicy policy) {
+        String usePrefix = "use database 0 with a key prefix";
+        if (table.isCluster()) {
+            return usePrefix + " (a Redis Cluster has no other)";
+        } else if (table.membership() != null) {
+            return usePrefix + " (replication supports no other)";
+        } else if (policy == FailurePolicy.REROUTE) {
+            return usePrefix + " (the reroute policy supports no other)";
+        }
+        int count = table.topology().databases();
+        return "raise the topology's 'databases' setting with clockwise move --databases, or "
+                + (count == 1 ? usePrefix : "use a database below " + count);
     }
 
     /** Returns the database that a MOVE or COPY names, or 0 if the request names none. */

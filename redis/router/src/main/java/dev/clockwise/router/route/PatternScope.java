@@ -49,15 +49,9 @@ public record PatternScope(byte[] key, boolean isCertain) {
         return pattern == 0 ? null : of(placement, ByteBufUtil.getBytes(request.argument(pattern)));
     }
 
-    /**
-     * Returns a channel that is placed like all those that a subscription's pattern can match, or null if any node can
-     * have a match.
-     */
-    public static byte @Nullable [] soleChannelOf(Placement placement, byte[] pattern) {
-        PatternScope scope = of(placement, pattern);
-        return scope == null || !scope.isCertain || Notifications.mayStartKeyspaceChannel(literalStart(pattern))
-                ? null
-                : scope.key;
+    /** Returns the scope of a PSUBSCRIBE pattern, or null if it addresses sharded channels or keyspace notifications. */
+    public static @Nullable PatternScope ofChannels(Placement placement, byte[] pattern) {
+        return Notifications.mayStartKeyspaceChannel(literalStart(pattern)) ? null : of(placement, pattern);
     }
 
     /** Returns the text with which every match of a pattern starts. */

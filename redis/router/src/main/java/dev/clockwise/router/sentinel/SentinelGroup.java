@@ -164,10 +164,10 @@ final class SentinelGroup implements PrimaryTracker {
             if (best != null) {
                 found.complete(best);
             } else {
-                found.completeExceptionally(new IllegalStateException(
+                found.completeExceptionally(
                         received.isEmpty()
-                                ? "no Sentinel reported a primary; " + describeFailures(answers)
-                                : "the Sentinels disagree, without a majority: " + disagreement));
+                                ? mostInformativeFailure(answers)
+                                : new RejectedException("the Sentinels disagree, without a majority: " + disagreement));
             }
         };
         for (CompletableFuture<SentinelAnswer> answer : answers) {
@@ -191,8 +191,8 @@ final class SentinelGroup implements PrimaryTracker {
         return SentinelAnswer.elect(answers).filter(best -> best.votesIn(answers) > links.size() / 2);
     }
 
-    /** Describes the most informative failure, preferring a rejection over an unreachable Sentinel. */
-    private String describeFailures(List<CompletableFuture<SentinelAnswer>> failed) {
+    /** Returns the failure of a discovery, preferring a rejection over an unreachable Sentinel. */
+    private IllegalStateException mostInformativeFailure(List<CompletableFuture<SentinelAnswer>> failed) {
         List<Throwable> problems = failed.stream()
                 .map(answer -> answer.handle((none, error) -> error).join())
                 .toList();
@@ -200,7 +200,10 @@ final class SentinelGroup implements PrimaryTracker {
                 .filter(i -> SentinelLink.isRejection(problems.get(i)))
                 .findFirst()
                 .orElse(0);
-        return links.get(bestIndex).describeFailure(problems.get(bestIndex));
+        Throwable best = problems.get(bestIndex);
+        String message =
+                "no Sentinel reported a primary; " + links.get(bestIndex).describeFailure(best);
+        return SentinelLink.isRejection(best) ? new RejectedException(message) : new IllegalStateException(message);
     }
 
     private void schedule(long delayNanos, Runnable task) {

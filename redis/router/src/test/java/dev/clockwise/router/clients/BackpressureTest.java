@@ -86,8 +86,7 @@ class BackpressureTest {
                 maxQueued = Math.max(maxQueued, queuedNow);
             }
             assertThat(maxQueued).isBetween(1, 2 * CLIENTS);
-            assertThat(new String(clients.get(0).read(), StandardCharsets.UTF_8))
-                    .startsWith("-NODEDOWN node");
+            assertThat(clients.get(0).isClosed()).isTrue();
         } finally {
             for (TestClient client : clients) {
                 client.close();

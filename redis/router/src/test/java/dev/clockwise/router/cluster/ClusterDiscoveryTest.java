@@ -185,10 +185,10 @@ class ClusterDiscoveryTest {
     @Test
     void clusterRebuiltInPlaceIsAdoptedWithAWarning() throws Exception {
         LocalCluster cluster = startCluster(1, 0);
-        TestClient client = startRouter(cluster.name()).openClient();
+        TestRouter router = startRouter(cluster.name());
         LocalRedis rebuiltServer = restartEmpty(cluster.primaries().get(0));
         takeAllSlots(rebuiltServer);
-        until(() -> client.call("SET b new").startsWith("+OK"));
+        router.awaitReply("SET b new", "+OK");
         assertThat(ask(rebuiltServer, "GET b")).contains("new");
         Warnings.await("was rebuilt");
     }

@@ -222,7 +222,7 @@ class ClusterFailoverTest {
         signal("CONT");
 
         assertThat(read(client)).startsWith("-OUTCOMEUNKNOWN").contains("the cluster is failing over");
-        assertThat(read(blockedClient)).startsWith("-OUTCOMEUNKNOWN");
+        assertThat(blockedClient.isClosed()).isTrue();
         until(() ->
                 ask(primary, "ROLE").contains("slave") && client.call("GET b").startsWith("$"));
         assertThat(client.call("INCR b")).isEqualTo(":2\r\n");

@@ -1,6 +1,7 @@
 package dev.clockwise.router.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
@@ -41,6 +42,7 @@ import dev.clockwise.wire.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -164,12 +166,12 @@ class CommandExecutorTest {
     }
 
     /** A command with over 512 arguments frees its argument offsets while in flight, so it cannot be routed again. */
-    @ParameterizedTest
-    @ValueSource(ints = {512, 513})
-    void onlyACommandOfFewArgumentsIsRetried(int arguments) throws Exception {
-        assertThat(repliesAfterNewAddress("RPUSH k" + " v".repeat(arguments - 2))
-                        .get(0))
-                .startsWith(arguments == 512 ? ":510" : "-NODEDOWN");
+    @Test
+    void onlyACommandOfFewArgumentsIsRetried() throws Exception {
+        assertThat(repliesAfterNewAddress("RPUSH k" + " v".repeat(510))).containsExactly(":510");
+        assertThatThrownBy(() -> repliesAfterNewAddress("RPUSH k" + " v".repeat(511)))
+                .isInstanceOf(EOFException.class);
+        assertThat(direct.call("LLEN k")).isEqualTo(":510\r\n");
     }
 
     /** Attaches follow-up work to the key x, and records the keys for which a route is requested. */

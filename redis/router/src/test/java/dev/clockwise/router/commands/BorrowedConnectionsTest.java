@@ -112,6 +112,7 @@ class BorrowedConnectionsTest extends OnTwoServers {
         }
         assertThat(client.call("SELECT 1")).startsWith("-ERR");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+        assertThat(client.call("SELECT 0")).isEqualTo(OK);
         assertThat(inTransaction(client, "SELECT 0")).isEqualTo("*1\r\n" + OK);
         assertThat(inTransaction(client, "INCR n")).isEqualTo("*1\r\n:1\r\n");
         assertThat(client.call("GET n")).isEqualTo("$1\r\n1\r\n");

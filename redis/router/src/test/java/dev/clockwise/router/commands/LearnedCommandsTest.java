@@ -8,9 +8,12 @@ import dev.clockwise.router.testing.CustomCommandServer;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +69,36 @@ class LearnedCommandsTest {
         assertThat(client.call("FOO.NONE k")).startsWith("-ERR unknown command 'FOO.NONE'");
         // The node received COMMAND only once.
         assertThat(nodeA.questions()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FOO.SET k value", "ZRANK k member WITHSCORE"})
+    void commandWaitsUntilTheNodesHaveListedTheirs(String command) throws Exception {
+        CustomCommandServer node = fleet.add(new CustomCommandServer(
+                "*2\r\n" + command("foo.set", 3, "write", 1, 1) + command("zrank", -3, "readonly", 1, 1)));
+        FaultProxy slow = fleet.add(FaultProxy.start(node.port()));
+        slow.setFault(NetworkFault.slow(Duration.ofMillis(50), 1 << 20));
+        TestClient client =
+                fleet.newRouter(slow.port()).withoutWaiting().start().openClient();
+
+        assertThat(client.call(command)).startsWith("+");
+    }
+
+    @Test
+    @Tag("long")
+    void noCommandIsUnknownUntilANodeHasBeenReached() throws Exception {
+        CustomCommandServer node = fleet.add(new CustomCommandServer("*1\r\n" + command("foo.set", 3, "write", 1, 1)));
+        FaultProxy proxy = fleet.add(FaultProxy.start(node.port()));
+        proxy.setFault(NetworkFault.REFUSING);
+        TestRouter router = fleet.newRouter(proxy.port()).withoutWaiting().start();
+        TestClient early = router.openClient();
+        early.send("FOO.SET", "k", "value");
+        assertThat(early.isClosed()).isTrue();
+
+        proxy.setFault(NetworkFault.NONE);
+        router.awaitReady();
+
+        assertThat(router.openClient().call("FOO.SET k value")).isEqualTo("+FOO\r\n");
     }
 
     @Test

@@ -82,7 +82,9 @@ class PipelineOrderTest {
     void aReadIsNotSentAgainAfterALaterWriteOfItsClient(String readCommand) throws Exception {
         RedisServer server = fleet.startServer();
         FaultProxy proxy = fleet.add(FaultProxy.start(server.port()));
-        TestRouter router = fleet.startRouter(proxy.port());
+        // With one node, the lost connection would close the client's instead of failing its commands.
+        TestRouter router = fleet.startRouter(fleet.startServer().port(), proxy.port());
+        assertThat(router.owner("q")).isEqualTo("b");
         TestClient direct = fleet.add(server.connect());
         TestClient client = router.openClient();
         assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");

@@ -211,17 +211,17 @@ abstract class CommandConformance {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT 99", "SELECT", "SELECT one", "MULTI;SELECT 1;SET k0 other;EXEC"})
-    void flushdbIsRefusedAfterARejectedSelect(String rejected) throws IOException {
+    void keysAreRefusedAfterARejectedSelect(String rejected) throws IOException {
         reset(2);
         for (String recovery : List.of("SELECT 0", "RESET")) {
             assertSameReplies("SET k0 job");
             for (String line : rejected.split(";", -1)) {
                 routed.call(line);
             }
-            for (String flush : List.of("FLUSHDB", "FLUSHDB ASYNC")) {
-                assertThat(routed.call(flush)).startsWith("-ERR FLUSHDB is refused");
+            for (String command : List.of("GET k0", "SET k0 other", "FLUSHDB", "FLUSHDB ASYNC")) {
+                assertThat(routed.call(command)).startsWith("-ERR this connection's last SELECT was rejected");
             }
-            assertSameReplies("GET k0", recovery, "FLUSHDB", "GET k0");
+            assertSameReplies(recovery, "GET k0", "FLUSHDB", "GET k0");
         }
     }
 

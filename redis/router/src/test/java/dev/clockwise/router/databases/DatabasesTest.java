@@ -95,7 +95,7 @@ class DatabasesTest extends OnTwoServers {
         for (String commands : List.of(
                 "SET k v;MOVE k 1;SELECT 1;GET k;MOVE k 1;COPY k k DB 3;SELECT 3;KEYS *;RANDOMKEY;DBSIZE",
                 "FLUSHALL;SELECT 2;SET k two;SELECT 0;SET k zero;SELECT 1;SET k one;FLUSHDB;RANDOMKEY;SELECT 2;GET k",
-                "SELECT 4;SELECT -1;COPY k k DB 4;MOVE k 4;GET k;CONFIG GET databases;CONFIG GET datab*",
+                "COPY k k DB 4;MOVE k 4;GET k;SELECT 4;SELECT -1;CONFIG GET databases;CONFIG GET datab*",
                 "SELECT 0;" + script + ";GET k;SELECT 1;" + script + ";GET n;MULTI;" + script + ";GET n;EXEC",
                 "SELECT 2;WATCH k;SELECT 0;APPEND k !;SELECT 2;MULTI;SELECT 2;GET n;EXEC;RESET;GET k")) {
             assertThat(pipeline(routed, commands)).as(commands).isEqualTo(pipeline(direct, commands));
@@ -123,13 +123,19 @@ class DatabasesTest extends OnTwoServers {
     }
 
     @Test
-    void aClientThatWasRejectedStaysInDatabaseZeroWhenTheCountRises() throws Exception {
+    void keysAreRefusedAfterARejectedSelectUntilOneSucceeds() throws Exception {
         start(1);
         TestClient client = client();
-        assertThat(pipeline(client, "SELECT 1;MOVE k 1;COPY k k DB 1"))
+        assertThat(pipeline(client, "SET k v;MOVE k 1;COPY k k DB 1;SELECT 1").subList(1, 4))
                 .allMatch(error -> error.contains("'databases'"));
+        String onKeys =
+                "GET k;SET k other;DEL k j;BLPOP k 1;WATCH k;EVAL return 0;SCAN 0;KEYS *;RANDOMKEY;DBSIZE;FLUSHDB";
+        assertThat(pipeline(client, onKeys))
+                .allSatisfy(reply -> assertThat(reply).contains("last SELECT was rejected", "move --databases"));
+        assertThat(pipeline(client, "MULTI;SET k other;EXEC").get(2)).startsWith("-EXECABORT");
+        assertThat(pipeline(client, "PING;PUBLISH news x;INFO server")).noneMatch(reply -> reply.startsWith("-"));
         router.serve(router.revision().then(topologyWith(2)));
-        assertThat(pipeline(client, "SET k v;FLUSHDB").get(1)).startsWith("-ERR FLUSHDB is refused");
+        assertThat(client.call("FLUSHDB")).contains("last SELECT was rejected");
         assertThat(pipeline(client, "SELECT 1;FLUSHDB;SELECT 0;GET k")).containsExactly(OK, OK, OK, bulk("v"));
     }
 
@@ -244,7 +250,7 @@ class DatabasesTest extends OnTwoServers {
                 fleet.add(Router.connect(new FixedTopologySource(topologyWith(2)), TestFleet.routerOptions("test")));
         embedded.set("k", "zero").join();
         assertThatThrownBy(embedded.send("SELECT", "1")::join).hasMessageContaining("use connection()");
-        assertThatThrownBy(embedded.send("FLUSHDB")::join).hasMessageContaining("FLUSHDB is refused");
+        assertThatThrownBy(embedded.send("FLUSHDB")::join).hasMessageContaining("last SELECT was rejected");
         assertThat(embedded.send("SELECT", "0").join()).hasToString("OK");
         assertThat(embedded.get("k").join()).contains("zero");
     }

@@ -71,11 +71,13 @@ class DemotedPrimaryTest {
         assertThat(reader.call("GET k")).isEqualTo("$-1\r\n");
         call(oldPrimary, "REPLICAOF 127.0.0.1 " + successor.port());
 
-        eventually(
-                () -> assertThat(reader.call("GET k")).startsWith("-NODEDOWN").contains("it is a replica"));
+        router.awaitReason("a", "it is a replica");
+        reader.send("GET", "k");
+        assertThat(reader.isClosed()).isTrue();
         addressProxy.setTarget(successor.port());
 
-        eventually(() -> assertThat(reader.call("SET k v")).isEqualTo("+OK\r\n"));
+        router.awaitReady();
+        assertThat(router.openClient().call("SET k v")).isEqualTo("+OK\r\n");
     }
 
     @Test
@@ -108,11 +110,8 @@ class DemotedPrimaryTest {
 
         oldPrimary.signal("STOP");
 
-        assertThat(listConsumer.read())
-                .asString()
-                .startsWith("-OUTCOMEUNKNOWN")
-                .contains("the server stopped responding");
-        assertThat(streamConsumer.read()).asString().startsWith("-OUTCOMEUNKNOWN");
+        assertThat(listConsumer.isClosed()).isTrue();
+        assertThat(streamConsumer.isClosed()).isTrue();
     }
 
     @Test
@@ -132,9 +131,6 @@ class DemotedPrimaryTest {
             }
         }
 
-        assertThat(blockedClient.read())
-                .asString()
-                .startsWith("-OUTCOMEUNKNOWN")
-                .contains("points to another server");
+        assertThat(blockedClient.isClosed()).isTrue();
     }
 }

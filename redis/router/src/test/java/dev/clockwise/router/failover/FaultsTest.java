@@ -194,18 +194,19 @@ class FaultsTest {
 
     /** The node may already have popped an element, so the router reports an unknown outcome and the client retries. */
     @Test
-    void blockedClientGetsAnErrorWhenItsNodeIsLost() throws Exception {
+    void blockedClientIsClosedWhenItsNodeIsLost() throws Exception {
         String key = keyOf("a");
         try (TestClient blockedClient = router.openClient();
                 TestClient producer = router.openClient()) {
             blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().until(() -> blockedClients() == 1);
             proxy.resetAll();
-            assertThat(text(blockedClient.read())).startsWith("-OUTCOMEUNKNOWN node \"a\" at ");
-            blockedClient.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
+            assertThat(blockedClient.isClosed()).isTrue();
+            TestClient reconnected = router.openClient();
+            reconnected.send(TestClient.request(TestClient.splitArguments("BLPOP " + key + " 0")));
             await().until(() -> blockedClients() == 1);
             await().until(() -> producer.call("RPUSH " + key + " v").startsWith(":"));
-            assertThat(text(blockedClient.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
+            assertThat(text(reconnected.read())).isEqualTo("*2\r\n$2\r\n" + key + "\r\n$1\r\nv\r\n");
         }
     }
 

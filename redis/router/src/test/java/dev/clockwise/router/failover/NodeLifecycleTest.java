@@ -189,7 +189,9 @@ class NodeLifecycleTest {
         assertThat(client.call("SET k 1")).isEqualTo("+OK\r\n");
         Node unresolvableNode = Node.of("a").withAddress("redis://no-such-name.invalid:" + serverA.port());
         router.serve(router.topology().with(unresolvableNode));
-        assertThat(client.call("SET k 1")).startsWith("-NODEDOWN node \"a\" at no-such-name.invalid:");
+        client.send("SET", "k", "1");
+        assertThat(client.isClosed()).isTrue();
+        router.awaitReason("a", "no-such-name.invalid");
     }
 
     @Test

@@ -55,7 +55,8 @@ class PartialOutageTest {
         fleet.kill("a");
         fleet.kill("b");
         assertThat(client.call("SCRIPT EXISTS " + SHA)).isEqualTo("*1\r\n:0\r\n");
-        assertThat(client.ask("SCRIPT", "LOAD", SCRIPT)).startsWith("-");
+        client.send("SCRIPT", "LOAD", SCRIPT);
+        assertThat(client.isClosed()).isTrue();
     }
 
     @Test

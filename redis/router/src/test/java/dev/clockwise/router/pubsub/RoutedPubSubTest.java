@@ -184,12 +184,11 @@ class RoutedPubSubTest {
             patternSubscriber.call("PSUBSCRIBE *");
             nodes.get(1).close();
             assertThat(subscriberOfB.isClosed()).isTrue();
-            assertThat(patternSubscriber.isClosed()).isTrue();
-            assertThat(lateSubscriber.call("SUBSCRIBE " + channelOnA + " " + channelOnB))
-                    .startsWith("-NODEDOWN node \"b\"");
+            lateSubscriber.send("SUBSCRIBE", channelOnA, channelOnB);
             assertThat(lateSubscriber.isClosed()).isTrue();
-            assertThat(publisher.call("PUBLISH " + channelOnA + " hello")).isEqualTo(":1\r\n");
+            assertThat(publisher.call("PUBLISH " + channelOnA + " hello")).isEqualTo(":2\r\n");
             assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "hello"));
+            assertThat(readFrame(patternSubscriber)).isEqualTo(array("pmessage", "*", channelOnA, "hello"));
         }
         nodes.set(1, RedisServer.start(port));
         TestClient newSubscriber = router.openClient();
@@ -309,7 +308,8 @@ class RoutedPubSubTest {
 
     @Test
     @Tag("long")
-    void aThousandSubscribersShareTheConnectionsToANode() throws IOException {
+    void aThousandSubscribersCanShareTheConnectionsToANode() throws IOException {
+        router = fleet.newRouter(router.topology()).sharedSubscribers().start();
         String channelOnA = channelOf("a");
         List<TestClient> subscribers = new ArrayList<>();
         try {

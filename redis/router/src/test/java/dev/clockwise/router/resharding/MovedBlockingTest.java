@@ -199,7 +199,7 @@ class MovedBlockingTest extends OnTwoServers {
 
     /** The old owner may have taken an element, so the command is not sent again. */
     @Test
-    void blockedCommandFailsWhenItsUnresponsiveNodeIsReplaced() throws Exception {
+    void blockedClientIsClosedWhenItsUnresponsiveNodeIsReplaced() throws Exception {
         FaultProxy network = fleet.add(FaultProxy.start(firstPort));
         router = fleet.newRouter(network.port()).timeout(Duration.ofSeconds(1)).start();
         TestClient client = client();
@@ -207,7 +207,7 @@ class MovedBlockingTest extends OnTwoServers {
         awaitBlocked(first, 1);
         network.setFault(NetworkFault.DROP_REQUESTS);
         apply(Change.NEW_ADDRESS);
-        assertThat(reply(client)).startsWith("-OUTCOMEUNKNOWN");
+        assertThat(client.isClosed()).isTrue();
     }
 
     @Test

@@ -9,7 +9,9 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -33,6 +35,8 @@ class SentinelFailoverTest {
 
     /** Appends increasing numbers to a list through the router in batches of ten, and records the outcomes. */
     private static final class Writer {
+        static final String LOST_CONNECTION = "(lost connection)";
+
         /** A number that ends in one of these digits is appended in a transaction together with the next number. */
         private static final Set<Integer> TRANSACTION_STARTS = Set.of(1, 3, 7);
 
@@ -46,7 +50,14 @@ class SentinelFailoverTest {
             writeTask = CompletableFuture.runAsync(() -> write(router), task -> new Thread(task).start());
         }
 
+        /** Reconnects after a lost connection, and does not resend its numbers. */
         private void write(TestRouter router) {
+            while (!done.get()) {
+                writeUntilDisconnected(router);
+            }
+        }
+
+        private void writeUntilDisconnected(TestRouter router) {
             try (TestClient connection = router.openClient()) {
                 while (!done.get()) {
                     int firstNumber = sent.getAndAdd(10);
@@ -66,6 +77,8 @@ class SentinelFailoverTest {
                     }
                     Thread.sleep(5);
                 }
+            } catch (EOFException | SocketException lost) {
+                errors.add(LOST_CONNECTION);
             } catch (IOException | InterruptedException e) {
                 throw new IllegalStateException(e);
             }
@@ -144,10 +157,7 @@ class SentinelFailoverTest {
         assertThat(successor.call("EVAL redis.call('SELECT',1);return(redis.call('GET','n')) 0"))
                 .isEqualTo(TestClient.bulk("11"));
         assertThat(successor.call("GET n")).isEqualTo("$1\r\n1\r\n");
-        assertThat(blockedClient.read())
-                .asString()
-                .startsWith("-OUTCOMEUNKNOWN")
-                .contains("another primary");
+        assertThat(blockedClient.isClosed()).isTrue();
         until(() -> client.call("EVALSHA " + sha + " 0").equals(":7\r\n"));
     }
 
@@ -182,9 +192,7 @@ class SentinelFailoverTest {
                 .containsAll(writer.acknowledged.stream()
                         .filter(number -> number >= sentBeforeCrash)
                         .toList());
-        assertThat(writer.errors)
-                .isNotEmpty()
-                .allMatch(error -> error.matches("(?s)-((EXECABORT .* )?NODEDOWN|OUTCOMEUNKNOWN) .*"));
+        assertThat(writer.errors).isNotEmpty().containsOnly(Writer.LOST_CONNECTION);
     }
 
     @Test

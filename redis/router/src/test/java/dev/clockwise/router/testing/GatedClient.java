@@ -27,11 +27,23 @@ public final class GatedClient implements ReplySink, AutoCloseable {
 
     private int expectedReplies;
     private boolean reading = true;
+    private boolean reconnectable;
     private long readBytes;
 
     GatedClient(GatedNetwork network, RedisCommands commands) {
         this.network = network;
         this.session = commands.open(Limits.DEFAULT, this);
+    }
+
+    /** Makes this client one that an outage disconnects, like a client with a socket. Returns it. */
+    public GatedClient reconnectable() {
+        reconnectable = true;
+        return this;
+    }
+
+    @Override
+    public boolean isReconnectable() {
+        return reconnectable;
     }
 
     /** Sends a pipeline of commands, each of which ends with a semicolon. */
@@ -65,6 +77,11 @@ public final class GatedClient implements ReplySink, AutoCloseable {
     /** Returns the replies to the last pipeline, truncated, and with spaces for line breaks. */
     public List<String> replies() throws IOException {
         awaitReplies();
+        return received();
+    }
+
+    /** Like {@link #replies}, but returns only those that have arrived. */
+    public List<String> received() {
         return replies.stream().map(reply -> reply.replace("\r\n", " ").strip()).toList();
     }
 

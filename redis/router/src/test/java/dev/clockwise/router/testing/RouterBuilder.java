@@ -1,12 +1,17 @@
 package dev.clockwise.router.testing;
 
+import dev.clockwise.router.command.ClientPolicy;
+import dev.clockwise.router.command.Compatibility;
+import dev.clockwise.router.command.session.Authenticator;
 import dev.clockwise.router.fleet.Checks;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.hot.NearCacheOptions;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.router.route.MultiKeyRule;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +21,7 @@ public final class RouterBuilder {
     private final TopologySource source;
     private FleetOptions options = TestFleet.routerOptions("test");
     private @Nullable NearCacheOptions nearCache;
+    private ClientPolicy clientPolicy = ClientPolicy.OPEN;
     private boolean awaitsReadiness = true;
 
     /** Starts a router behind some kind of listener. */
@@ -52,6 +58,12 @@ public final class RouterBuilder {
         return this;
     }
 
+    public RouterBuilder sharedSubscribers() {
+        clientPolicy = new ClientPolicy(
+                Authenticator.NONE, 0, new Compatibility(MultiKeyRule.SAME_TAG, false, false), List.of());
+        return this;
+    }
+
     /** Skips the wait for readiness, for a test in which a node does not answer its handshake. */
     public RouterBuilder withoutWaiting() {
         awaitsReadiness = false;
@@ -84,6 +96,6 @@ public final class RouterBuilder {
     }
 
     private TestListener listen() {
-        return TestListener.start(source, options, nearCache);
+        return TestListener.start(source, options, nearCache, clientPolicy);
     }
 }

@@ -28,13 +28,17 @@ import org.jspecify.annotations.Nullable;
 /** A router, its topology source, the port at which it serves clients, and the action that stops it. */
 public record TestListener(RedisRouter router, TopologySource source, int port, Runnable stop) {
     /** Starts a router with two event loops behind a plain socket: no users, TLS or client timeouts. */
-    static TestListener start(TopologySource source, FleetOptions options, @Nullable NearCacheOptions nearCache) {
+    static TestListener start(
+            TopologySource source,
+            FleetOptions options,
+            @Nullable NearCacheOptions nearCache,
+            ClientPolicy clientPolicy) {
         EventLoops loops = EventLoops.start("clockwise", 2, DescriptorBudget.unlimited(), MemoryBudget.PROCESS);
         RedisRouter router =
                 new RedisRouter(source, loops, options, FailurePolicy.STAND_IN_LIFE, KeySampleSink.NONE, nearCache);
         List<FleetLoop> serving = router.fleet().loops();
         List<RedisCommands> commands = serving.stream()
-                .map(loop -> router.newCommandHandler(loop, ClientPolicy.OPEN))
+                .map(loop -> router.newCommandHandler(loop, clientPolicy))
                 .toList();
         InetAddress loopback = InetAddress.getLoopbackAddress();
         Channel channel = new ServerBootstrap()

@@ -14,9 +14,11 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.node.NodeAddress;
 import dev.clockwise.router.redis.RedisRouter;
 import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.Waits;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -152,6 +154,24 @@ public class TestRouter implements AutoCloseable {
     }
 
     /** Stops the router. Idempotent. */
+    /** Repeats a command until its reply starts with a text, on a new connection each time, as an outage can close one. */
+    public void awaitReply(String line, String expectedStart) {
+        Waits.until(() -> {
+            try (TestClient client = new TestClient(port())) {
+                return client.call(line).startsWith(expectedStart);
+            } catch (EOFException closed) {
+                return false;
+            }
+        });
+    }
+
+    /** Waits until the router's reason for a node's state contains a text. */
+    public void awaitReason(String id, String text) {
+        Waits.until(() -> fleet().statuses().stream()
+                .anyMatch(status ->
+                        status.node().id().equals(id) && status.why().contains(text)));
+    }
+
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {

@@ -99,7 +99,7 @@ class RejectionsTest {
         send(
                 router,
                 "secret secret, SENTINEL MASTERS, CLIENT MAINT_NOTIFICATIONS ON, CLUSTER NODES, CONFIG GET timeout");
-        send(router, "READONLY, HELLO 3 secret, HELLO 4, GET, PING 1 2, SELECT x, SCAN x, EXEC, EXEC 1");
+        send(router, "READONLY, HELLO 3 secret, HELLO 4, GET, PING 1 2, SCAN x, EXEC, EXEC 1, SELECT x");
         send(
                 router,
                 "EVAL secret -1, FCALL f x, ZUNION 0 k, LMPOP 0 k LEFT, XREAD STREAMS a b 0, MULTI, MULTI, WATCH k");
@@ -169,15 +169,18 @@ class RejectionsTest {
         router.await(owner, NodeState.DOWN);
         send(
                 router,
-                "GET %1$s, MGET %1$s %2$s, DEL %1$s %2$s, INFO, BLPOP %1$s 1, MULTI, GET %1$s, GET %2$s, EXEC"
+                "GET %1$s, MGET %1$s %2$s, DEL %1$s %2$s, INFO, MULTI, GET %1$s, GET %2$s, EXEC"
                         .formatted(keys.get(0), keys.get(1)));
+        TestClient worker = router.openClient();
+        worker.send("BLPOP", keys.get(0), "1");
+        assertThat(worker.isClosed()).isTrue();
 
         assertThat(counts(router))
                 .containsExactlyInAnyOrder(
                         "get unavailable 1",
                         "mget unavailable 1",
                         "del unavailable 1",
-                        "blpop unavailable 1",
+                        "blpop disconnected 1",
                         "exec unavailable 1");
         assertWarns(router, false);
     }

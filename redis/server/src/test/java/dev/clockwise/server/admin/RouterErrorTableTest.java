@@ -13,6 +13,8 @@ import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
+import java.io.EOFException;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,17 +120,27 @@ class RouterErrorTableTest {
         assertThat(actual).isNotEmpty().containsExactlyElementsOf(expected);
     }
 
+    private static String replyTo(TestClient client, String command) throws IOException {
+        try {
+            return client.call(command);
+        } catch (EOFException closed) {
+            return "(closed)";
+        }
+    }
+
     private String labelsAndError(ServedRouter router, String commands) throws Exception {
         TestClient client = router.openClient();
         String before = "";
         String reply = "";
         for (String command : commands.split(", ", -1)) {
             before = router.get("/metrics").body();
-            reply = client.call(command.replace("$A", keys.get(0))
-                    .replace("$B", keys.get(1))
-                    .replace("$FENCE", Fence.KEY)
-                    .replace("$STATE", ReservedKeys.REPLICATION)
-                    .replace("$LARGE", "v".repeat(2000)));
+            reply = replyTo(
+                    client,
+                    command.replace("$A", keys.get(0))
+                            .replace("$B", keys.get(1))
+                            .replace("$FENCE", Fence.KEY)
+                            .replace("$STATE", ReservedKeys.REPLICATION)
+                            .replace("$LARGE", "v".repeat(2000)));
         }
         List<String> unchanged =
                 SAMPLE.matcher(before).results().map(sample -> sample.group()).toList();

@@ -32,8 +32,8 @@ class CommandsMarkdownTest {
             * **`MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH`** are split by node, and are atomic only per node. `MGET`
               returns one error if any of its nodes fails, except with `mget: partial`.
             * **Transactions** run on the node of their first key or watched key.
-            * **Channels** are placed like keys. If a node fails, its subscribers are disconnected because they may have missed
-              messages. A client may receive its own message before or after the reply to `PUBLISH`.
+            * **Channels** are placed like keys. If a node fails, its subscribers are [disconnected](router.md#patterns-and-scans),
+              because they may have missed messages. A client may receive its own message before or after the reply to `PUBLISH`.
             * **Commands that go to every node** fail while a node is down, unless noted below. A write is still executed on the
               reachable nodes. `INFO` skips unreachable nodes and counts them in `clockwise_nodes_down`.
             * **`FT.*`** is rejected on more than one node, because a search would miss the other nodes' keys. The `FT.SUG*`
@@ -47,7 +47,8 @@ class CommandsMarkdownTest {
 
             ## Errors
 
-            Errors from nodes are forwarded unchanged. The router's errors start with one of these prefixes.
+            Errors from nodes are forwarded unchanged. The router's errors start with one of these prefixes. For clients that expect one
+            server, an outage [closes the connection](router.md#what-clients-see) instead.
 
             | Prefix | Cause | Executed? | Retry? |
             | --- | --- | --- | --- |

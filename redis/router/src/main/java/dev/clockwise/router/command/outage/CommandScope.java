@@ -5,7 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.router.channels.SubscriberCounts;
 import dev.clockwise.router.error.RouterError;
-import dev.clockwise.router.fleet.ConnectionRegistry;
+import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.Notifications;
@@ -79,13 +79,13 @@ record CommandScope(Kind kind, List<byte[]> names) {
                 : new CommandScope(pattern.isCertain() ? Kind.KEYS : Kind.ALL_NODES, List.of(pattern.key()));
     }
 
-    /** A subscription on all nodes needs only the node that has all its channels, if there is one. */
+    /** A subscription on all nodes needs only the node that it addresses, if there is one. */
     private static CommandScope ofSubscription(Placement placement, Request request, boolean patterns) {
         List<byte[]> channels = new ArrayList<>();
         for (int i = 1; i < request.argumentCount(); i++) {
             byte[] name = ByteBufUtil.getBytes(request.argument(i));
             if (patterns) {
-                Stream.ofNullable(PatternScope.soleChannelOf(placement, name)).forEach(channels::add);
+                Stream.ofNullable(PatternScope.ofChannels(placement, name)).forEach(scope -> channels.add(scope.key()));
             } else if (!Notifications.isKeyspaceChannel(new String(name, StandardCharsets.ISO_8859_1))) {
                 channels.add(name);
             }
@@ -95,20 +95,20 @@ record CommandScope(Kind kind, List<byte[]> names) {
 
     /** Returns the outage that would fail the command now, or null if there is none. */
     @Nullable
-    RouterError findOutage(RoutePlanner planner, ConnectionRegistry connections, KeyPolicy.Use use) {
+    RouterError findOutage(RoutePlanner planner, FleetLoop loop, KeyPolicy.Use use) {
         List<Node> serving = planner.table().serving();
         Stream<@Nullable RouterError> outages = switch (kind) {
-            case KEYS -> names.stream().map(key -> outageOf(planner.routeOf(key, use), connections));
-            case CHANNELS -> names.stream().map(name -> connections.outageOf(KeyOwners.ownerOf(planner.table(), name)));
-            case ANY_NODE, ALL_NODES -> serving.stream().map(connections::outageOf);
+            case KEYS -> names.stream().map(key -> outageOf(planner.routeOf(key, use), loop));
+            case CHANNELS -> names.stream().map(name -> loop.outageOf(KeyOwners.ownerOf(planner.table(), name)));
+            case ANY_NODE, ALL_NODES -> serving.stream().map(loop::outageOf);
         };
         List<RouterError> found = outages.filter(Objects::nonNull).toList();
         return found.isEmpty() || (kind == Kind.ANY_NODE && found.size() < serving.size()) ? null : found.get(0);
     }
 
-    private static @Nullable RouterError outageOf(Route route, ConnectionRegistry connections) {
+    private static @Nullable RouterError outageOf(Route route, FleetLoop loop) {
         if (route instanceof Route.To to) {
-            return connections.outageOf(to.node());
+            return loop.outageOf(to.node());
         }
         return route instanceof Route.Refused refused && refused.error().isOutage() ? refused.error() : null;
     }

@@ -12,6 +12,7 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
+import dev.clockwise.router.route.NodeUsage;
 import dev.clockwise.router.route.RefusedException;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.CommandKind;
@@ -130,7 +131,7 @@ public final class OutageHandler {
         }
         wait = current; // also covers a hold for a failover, which the key policy makes
         RouterError outage = CommandScope.of(planner, command.spec(), command.request(), transaction.keys())
-                .findOutage(planner, loop.connections(), useOf(command, planner));
+                .findOutage(planner, loop, useOf(command, planner));
         if (outage == null || (!hasOwnNodeConnection(command) && isFollowedByOtherNodes(current, planner))) {
             return;
         }
@@ -148,7 +149,7 @@ public final class OutageHandler {
 
     /** A cluster can have its own wait for a failover, and its replicas can serve reads without their primary. */
     private static boolean waitsInBackend(Command command, Backend backend) {
-        if (!backend.planner().table().isCluster() || command.routingMode() == RoutingMode.SUBSCRIBE) {
+        if (!backend.redirects().mayRetry() || command.routingMode() == RoutingMode.SUBSCRIBE) {
             return false;
         }
         return !backend.redirects().failoverWait().isZero()

@@ -4,7 +4,6 @@ import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Reason;
 import dev.clockwise.router.error.RouterError;
-import dev.clockwise.router.fleet.FailurePolicy;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.Databases;
 import dev.clockwise.router.route.RefusedException;
@@ -47,7 +46,8 @@ public final class DatabaseSelection {
 
     /** Called for each command that the router rejects. */
     public void onRejected(CommandSpec spec, Request request) {
-        rejected |= Databases.selectsAnother(spec, request, session.database());
+        rejected |= spec.name().equals("select")
+                && (request.argumentCount() != 2 || Databases.selectsAnother(spec, request, session.database()));
     }
 
     /** Returns whether a command uses the selected database although the client's last SELECT was rejected. */
@@ -69,16 +69,6 @@ public final class DatabaseSelection {
     }
 
     private String remedy(RoutingTable table) {
-        String usePrefix = "use database 0 with a key prefix";
-        if (table.isCluster()) {
-            return usePrefix + " (a Redis Cluster has no other)";
-        } else if (table.membership() != null) {
-            return usePrefix + " (replication supports no other)";
-        } else if (session.loop().options().policy() == FailurePolicy.REROUTE) {
-            return usePrefix + " (the reroute policy supports no other)";
-        }
-        int count = table.topology().databases();
-        return "raise the topology's 'databases' setting with clockwise move --databases, or "
-                + (count == 1 ? usePrefix : "use a database below " + count);
+        return Databases.remedy(table, session.loop().options().policy());
     }
 }

@@ -1,4 +1,4 @@
-package dev.clockwise.router.command.outage;
+package dev.clockwise.router.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks whether a connection has used the keys of more than one node. It compares owners, so a failover or a move of
  * its keys does not count as a second node. Confined to the client's event loop.
  */
-final class NodeUsage {
+public final class NodeUsage {
     private byte[] firstKey = {};
 
     /** The placement in which {@link #firstOwner} was looked up; null before the first key. */
@@ -19,12 +19,12 @@ final class NodeUsage {
     private Node firstOwner = Node.NONE;
     private boolean severalNodes;
 
-    boolean hasUsedSeveralNodes() {
+    public boolean hasUsedSeveralNodes() {
         return severalNodes;
     }
 
     /** Records keys, and returns whether all of them are unsharded or have a tag prefix. */
-    boolean record(Placement current, List<byte[]> keys) {
+    public boolean record(Placement current, List<byte[]> keys) {
         boolean together = true;
         for (byte[] key : keys) {
             together &= record(current, key, key.length);
@@ -34,7 +34,7 @@ final class NodeUsage {
 
     /** Like {@link #record(Placement, List)}, for the key in the first {@code length} bytes of an array. */
     @SuppressWarnings("ReferenceEquality") // a placement is replaced, not changed
-    boolean record(Placement current, byte[] key, int length) {
+    public boolean record(Placement current, byte[] key, int length) {
         if (placement != current) {
             firstKey = placement == null ? Arrays.copyOf(key, length) : firstKey;
             placement = current;
