@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Spool {
     /** A spool that accepts no reply. */
-    public static final Spool OFF = new Spool(SpoolOptions.of(Path.of("")), false);
+    public static final Spool OFF = new Spool(SpoolOptions.of(Path.of("")), () -> 0, false);
+
+    /** The limit for one reply. A {@link ByteBuf} has under 2 GiB, and a reply's last read may exceed this limit. */
+    public static final int MAX_REPLY_BYTES = 2047 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
 
@@ -46,10 +50,10 @@ public final class Spool {
     /** Why the last write failed, or null if it succeeded. */
     private volatile @Nullable String failure;
 
-    private Spool(SpoolOptions options, boolean enabled) {
+    private Spool(SpoolOptions options, LongSupplier freeDiskBytes, boolean enabled) {
         this.directory = options.directory();
         this.enabled = enabled;
-        this.file = new SpoolFile(options);
+        this.file = new SpoolFile(options, freeDiskBytes);
     }
 
     /**
@@ -57,17 +61,18 @@ public final class Spool {
      * to work as soon as that is repaired.
      */
     public static Spool open(@Nullable SpoolOptions options) {
-        if (options == null) {
-            return OFF;
-        }
-        Spool spool = new Spool(options, true);
+        return options == null ? OFF : open(options, options.directory().toFile()::getUsableSpace);
+    }
+
+    static Spool open(SpoolOptions options, LongSupplier freeDiskBytes) {
+        Spool spool = new Spool(options, freeDiskBytes, true);
         try {
             spool.writeTestBlock();
         } catch (IOException e) {
             spool.recordFailure(e);
             return spool;
         }
-        long freeBytes = options.directory().toFile().getUsableSpace();
+        long freeBytes = freeDiskBytes.getAsLong();
         if (spool.limitBytes() > freeBytes) {
             LOG.warn(
                     "spool.size is {} MiB, but only {} MiB are free in {}, so slow clients can fill that disk: lower"
@@ -110,7 +115,7 @@ public final class Spool {
 
     void onWriteFailed(IOException cause, int bytes) {
         recordFailure(cause);
-        if (bytes < limitBytes()) {
+        if (bytes < file.limitBytes()) {
             evictIfFull(bytes);
         }
     }
@@ -150,12 +155,24 @@ public final class Spool {
 
     /** Returns whether this many more bytes can be spooled without disconnecting a client. */
     public boolean hasRoomFor(long bytes) {
-        // A limit that was lowered by a full or unusable disk is determined again only by an attempt to write.
-        return enabled && (usedBytes() + bytes <= fullBytes() || (usedBytes() == 0 && failure != null));
+        // Only an attempt to write shows whether an unusable directory has been repaired.
+        return enabled && (excessBytes(bytes) <= 0 || file.limitBytes() == 0);
     }
 
-    private long fullBytes() {
-        return limitBytes() - limitBytes() / HEADROOM_DIVISOR;
+    /** Returns by how much the spool would be over full with this many more bytes. The result may be negative. */
+    private long excessBytes(long moreBytes) {
+        long bytes = usedBytes() + moreBytes;
+        long excess = bytes - fullBytes(file.limitBytes());
+        return excess <= 0 ? excess : bytes - fullBytes(file.refreshLimit());
+    }
+
+    private static long fullBytes(long limitBytes) {
+        return limitBytes - limitBytes / HEADROOM_DIVISOR;
+    }
+
+    /** Returns a clause that says how much more the spool accepts without disconnecting a client. */
+    public String describeRoom() {
+        return isUsable() ? "the spool has room for " + Math.max(0, -excessBytes(0)) + " bytes" : describeRefusal();
     }
 
     /** Returns a clause that says why a write was refused. */
@@ -172,7 +189,7 @@ public final class Spool {
 
     /** Returns the maximum size of the file, or 0 if the spool is off or its file cannot be created. */
     public long limitBytes() {
-        return file.limitBytes();
+        return file.refreshLimit();
     }
 
     /** Returns the number of bytes that have ever been spooled. */
@@ -186,11 +203,19 @@ public final class Spool {
 
     /** Opens an account. {@code evict} runs in the given loop, and must release the account's buffers. */
     public Account openAccount(EventExecutor loop, Runnable evict) {
-        return new Account(loop, evict);
+        return new Account(loop, evict, false);
+    }
+
+    /**
+     * Opens an account for a reply that is still arriving, and may turn out too large for the spool. It is evicted before
+     * any client, which would otherwise lose its replies for nothing.
+     */
+    public Account openProvisionalAccount(EventExecutor loop, Runnable evict) {
+        return new Account(loop, evict, true);
     }
 
     private void evictIfFull(long refusedBytes) {
-        long excessBytes = usedBytes() + refusedBytes - fullBytes();
+        long excessBytes = excessBytes(refusedBytes);
         if (excessBytes > 0) {
             evict(excessBytes);
         }
@@ -223,11 +248,13 @@ public final class Spool {
     public final class Account {
         private final EventExecutor loop;
         private final Runnable evict;
+        private final boolean provisional;
         private volatile long bytes;
         private volatile boolean stalled;
         private volatile boolean evicted;
 
-        private Account(EventExecutor loop, Runnable evict) {
+        private Account(EventExecutor loop, Runnable evict, boolean provisional) {
+            this.provisional = provisional;
             this.loop = loop;
             this.evict = evict;
         }
@@ -257,6 +284,9 @@ public final class Spool {
         }
 
         private boolean isEvictedBefore(Account other) {
+            if (provisional != other.provisional) {
+                return provisional;
+            }
             return stalled == other.stalled ? bytes > other.bytes : stalled;
         }
 

@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
  * exists only in this process's memory. Each thread has one instance, with its own buffers.
  */
 final class SpoolCipher {
-    /** The size of the buffers. */
+    /** The most bytes that one call can transform. */
     static final int MAX_BYTES = 64 << 10;
 
     private static final int AES_BLOCK_BYTES = 16;
@@ -31,8 +31,8 @@ final class SpoolCipher {
         }
     };
 
-    final byte[] plaintext = new byte[MAX_BYTES];
-    final byte[] ciphertext = new byte[MAX_BYTES];
+    final byte[] plaintext = new byte[MAX_BYTES + AES_BLOCK_BYTES];
+    final byte[] ciphertext = new byte[MAX_BYTES + AES_BLOCK_BYTES];
 
     private final Cipher cipher;
 
@@ -86,14 +86,19 @@ final class SpoolCipher {
                 .putLong(stream)
                 .putLong(offset / AES_BLOCK_BYTES)
                 .array();
+        int skipped = offset % AES_BLOCK_BYTES;
         try {
             cipher.init(Cipher.ENCRYPT_MODE, KEY, new IvParameterSpec(counter));
-            cipher.update(input, 0, offset % AES_BLOCK_BYTES, output, 0); // skips to the offset within the AES block
+            // A provider may withhold output until a later call, so the output has its own position.
+            int written = cipher.update(input, 0, skipped, output, 0); // advances to the offset within the AES block
             int done = 0;
             for (; length - done > BYTES_PER_CALL; done += BYTES_PER_CALL) {
-                cipher.update(input, done, BYTES_PER_CALL, output, done);
+                written += cipher.update(input, done, BYTES_PER_CALL, output, written);
             }
-            cipher.doFinal(input, done, length - done, output, done);
+            cipher.doFinal(input, done, length - done, output, written);
+            if (skipped > 0) {
+                System.arraycopy(output, skipped, output, 0, length);
+            }
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("AES in counter mode has failed", e);
         }

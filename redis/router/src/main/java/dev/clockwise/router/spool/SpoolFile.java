@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,12 +33,16 @@ final class SpoolFile {
     private static final long SHRINK_INTERVAL_MILLIS = 10;
 
     private final SpoolOptions options;
+    private final LongSupplier freeDiskBytes;
     private final BitSet usedBlocks = new BitSet();
 
     /** No block below this one is free. */
     private int firstFreeBlock;
 
     private boolean shrinkScheduled;
+
+    /** Whether the last attempt to create the file succeeded. */
+    private boolean created;
 
     /** Stays open while any block is allocated, so the owner of a block may use it without the lock. */
     private volatile @Nullable FileChannel channel;
@@ -54,7 +59,8 @@ final class SpoolFile {
         }
     }
 
-    SpoolFile(SpoolOptions options) {
+    SpoolFile(SpoolOptions options, LongSupplier freeDiskBytes) {
+        this.freeDiskBytes = freeDiskBytes;
         this.options = options;
     }
 
@@ -63,8 +69,19 @@ final class SpoolFile {
         return usedBytes;
     }
 
-    /** Returns the limit that was determined when the file was last created, or 0 if it could not be created. */
+    /** Returns the limit that was last determined, or 0 if the file could not be created. */
     long limitBytes() {
+        return limitBytes;
+    }
+
+    /**
+     * Raises the limit if disk space has been freed, and returns it. Only a new file gets a lower limit, which would
+     * otherwise evict replies that are already stored.
+     */
+    synchronized long refreshLimit() {
+        if (created) {
+            limitBytes = Math.max(limitBytes, options.limitBytes(freeDiskBytes.getAsLong() + usedBytes));
+        }
         return limitBytes;
     }
 
@@ -78,7 +95,7 @@ final class SpoolFile {
             create();
         }
         long bytes = (long) (to - from) * BLOCK_BYTES;
-        if (usedBytes + bytes > limitBytes) {
+        if (usedBytes + bytes > limitBytes && usedBytes + bytes > refreshLimit()) {
             scheduleShrink();
             throw new LimitExceededException(limitBytes);
         }
@@ -103,6 +120,7 @@ final class SpoolFile {
     /** On POSIX systems, the file has mode 0600, and DELETE_ON_CLOSE unlinks it as soon as it is open. */
     private void create() throws IOException {
         limitBytes = 0;
+        created = false;
         if (!Files.isDirectory(options.directory())) {
             Files.createDirectories(options.directory());
         }
@@ -114,7 +132,8 @@ final class SpoolFile {
             Files.deleteIfExists(path);
             throw e;
         }
-        limitBytes = options.currentLimitBytes();
+        created = true;
+        refreshLimit();
     }
 
     /** Writes all remaining bytes of a buffer to allocated blocks. */

@@ -22,9 +22,8 @@ public record SpoolOptions(Path directory, OptionalLong maxBytes) {
         return new SpoolOptions(directory, OptionalLong.of(bytes));
     }
 
-    /** Returns the maximum size of a file that is created now. */
-    long currentLimitBytes() {
-        return maxBytes.orElseGet(
-                () -> Math.min(DEFAULT_MAX_BYTES, directory.toFile().getUsableSpace() / 2));
+    /** Returns the maximum size of the file, given the space that would be free without it. */
+    long limitBytes(long availableBytes) {
+        return maxBytes.orElse(Math.min(DEFAULT_MAX_BYTES, availableBytes / 2));
     }
 }

@@ -60,7 +60,7 @@ public final class SpooledBuffer extends ReadOnlyBuffer {
     }
 
     private static int blockCount(int bytes) {
-        return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
+        return (int) ((bytes + BLOCK_BYTES - 1L) / BLOCK_BYTES);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class SpooledBuffer extends ReadOnlyBuffer {
      */
     public boolean tryAppend(ByteBuf source, int index, int length) {
         int oldCount = blockCount(size);
-        int newCount = blockCount(size + length);
+        int newCount = blockCount(Math.addExact(size, length));
         if (newCount > blocks.length) {
             blocks = Arrays.copyOf(blocks, Math.max(newCount, 2 * blocks.length));
         }

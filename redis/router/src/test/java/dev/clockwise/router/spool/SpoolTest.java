@@ -15,9 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -73,6 +76,21 @@ class SpoolTest {
         assertThat(spool.usedBytes()).isZero();
     }
 
+    @Test
+    void contentIsUnchangedIfTheCipherWithholdsIncompleteBlocks() throws Exception {
+        BufferingProvider provider = new BufferingProvider();
+        Security.insertProviderAt(provider, 1);
+        try {
+            FutureTask<?> test =
+                    new FutureTask<>(this::interleavedBuffersReadLikeTheirOriginalsWhileBlocksAreReused, true);
+            new Thread(test).start(); // a thread keeps its first cipher
+            test.get();
+        } finally {
+            Security.removeProvider(provider.getName());
+        }
+        assertThat(provider.instanceCount).hasPositiveValue();
+    }
+
     private void assertSameContent(ByteBuf copy, ByteBuf original) {
         assertThat(copy.nioBuffer()).isEqualTo(original.nioBuffer());
         int index = random.nextInt(original.readableBytes() - 7);
@@ -120,6 +138,25 @@ class SpoolTest {
                 .isPositive()
                 .isLessThanOrEqualTo(4L << 30)
                 .isLessThan(directory.toFile().getUsableSpace());
+    }
+
+    @Test
+    void defaultLimitRisesWhenTheDiskIsFreedAndDoesNotFallUnderStoredReplies() {
+        AtomicLong freeBytes = new AtomicLong(4 * MIB);
+        Spool spool = Spool.open(SpoolOptions.of(directory), freeBytes::get);
+        addClient(spool, "first", 1);
+        assertThat(spool.hasRoomFor(2 * MIB)).isFalse();
+        freeBytes.set(9 * MIB);
+        assertThat(spool.hasRoomFor(2 * MIB)).isTrue();
+        freeBytes.set(19 * MIB);
+        addClient(spool, "beyond the limit", 5);
+        freeBytes.set(34 * MIB);
+        addClient(spool, "beyond seven eighths", 3);
+        freeBytes.set(0);
+        addClient(spool, "on a full disk", 1);
+        assertThat(evicted).isEmpty();
+        freeBytes.set(90 * MIB);
+        assertThat(spool.limitBytes()).isEqualTo(50 * MIB);
     }
 
     @Test
