@@ -6,7 +6,10 @@ import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.io.MemoryBudget;
+import dev.clockwise.router.io.ReplyBuilder;
+import dev.clockwise.router.io.TooLargeErrors;
 import dev.clockwise.router.node.NodeClient;
+import dev.clockwise.router.spool.Spool;
 import dev.clockwise.router.spool.SpooledBuffer;
 import dev.clockwise.wire.resp.ReadBuffers;
 import io.netty.buffer.ByteBuf;
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the replies of several nodes and merges them into one client reply. Until then, the parts are held in
  * memory or in the spool. Confined to one event loop.
+ *
+ * <p>The merger gets the parts in memory, unless they exceed the memory limit for one reply. It then gets them in the
+ * spool, and must either use a {@link ReplyBuilder} or call {@link #requireInMemory}.
  */
 public final class JoinedReply {
 
@@ -37,6 +43,20 @@ public final class JoinedReply {
 
     /** The router's error for a part, if any. */
     private @Nullable RouterError partError;
+
+    /** Ends a merge that needs its parts in memory. */
+    private static final class SpooledPartException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Ends the calling merger, and gives the client TOOLARGE, if the parts are too large to be decoded in memory. */
+    public static void requireInMemory(ByteBuf... parts) {
+        for (ByteBuf part : parts) {
+            if (SpooledBuffer.in(part) != null) {
+                throw new SpooledPartException();
+            }
+        }
+    }
 
     /**
      * Creates a reply of {@code count} parts.
@@ -92,8 +112,9 @@ public final class JoinedReply {
             RouterError rejection = RouterError.in(admitted);
             partError = rejection == null ? partError : rejection;
             // Compact the part, so that even the largest reply leaves enough memory for the merged copy.
-            ByteBuf compacted =
-                    ReadBuffers.compact(admitted, session.loop().memory().backlogLimit() / replies.length);
+            ByteBuf compacted = SpooledBuffer.in(admitted) != null
+                    ? admitted
+                    : ReadBuffers.compact(admitted, session.loop().memory().backlogLimit() / replies.length);
             replies[index] = compacted;
             session.memory().queued().add(compacted);
             session.memory().update();
@@ -132,14 +153,11 @@ public final class JoinedReply {
         }
         ClientSession session = pending.session();
         MemoryBudget budget = session.loop().memory();
-        long mergedBytes = 0;
-        for (ByteBuf part : replies) {
-            mergedBytes += part.readableBytes();
-        }
+        long mergedBytes = totalBytes();
         if (error != null) {
             complete(error::encode);
         } else if (mergedBytes > budget.maxReplyBytes()) {
-            complete(budget.replyTooLargeError()::encode);
+            spoolAndMerge();
         } else if (mergedBytes < MemoryBudget.GRANULARITY_BYTES || tryReserve(mergedBytes)) {
             readBackAndMerge();
         } else if (session.memory().heldBytes() + spooledBytes() + mergedBytes <= budget.accountLimit()) {
@@ -158,6 +176,14 @@ public final class JoinedReply {
         return reserved;
     }
 
+    private long totalBytes() {
+        long bytes = 0;
+        for (ByteBuf part : replies) {
+            bytes += part.readableBytes();
+        }
+        return bytes;
+    }
+
     private long spooledBytes() {
         long bytes = 0;
         for (ByteBuf part : replies) {
@@ -167,15 +193,10 @@ public final class JoinedReply {
     }
 
     private void readBackAndMerge() {
-        ReplyUsage usage = pending.session().memory().queued();
         try {
             for (int i = 0; i < replies.length; i++) {
-                ByteBuf part = replies[i];
-                if (SpooledBuffer.in(part) != null) {
-                    replies[i] = part.copy();
-                    usage.add(replies[i]);
-                    usage.remove(part);
-                    part.release();
+                if (SpooledBuffer.in(replies[i]) != null) {
+                    replace(i, replies[i].copy());
                 }
             }
         } catch (UncheckedIOException e) {
@@ -183,6 +204,35 @@ public final class JoinedReply {
             return;
         }
         complete(this::merge);
+    }
+
+    private void spoolAndMerge() {
+        Spool spool = pending.session().loop().spool();
+        long bytes = totalBytes();
+        boolean hasRoom = spool.hasRoomFor(bytes - spooledBytes());
+        for (int i = 0; i < replies.length && hasRoom; i++) {
+            // A copy of an error would no longer be known as the router's.
+            if (ReplyUsage.isSpoolable(replies[i]) && RouterError.in(replies[i]) == null) {
+                ByteBuf copy = spool.tryWrite(replies[i]);
+                hasRoom = copy != null;
+                if (copy != null) {
+                    replace(i, copy);
+                }
+            }
+        }
+        complete(hasRoom ? this::merge : TooLargeErrors.inSpool(bytes, memoryLimit(), spool)::encode);
+    }
+
+    private int memoryLimit() {
+        return pending.session().loop().memory().maxReplyBytes();
+    }
+
+    private void replace(int index, ByteBuf copy) {
+        ReplyUsage usage = pending.session().memory().queued();
+        usage.add(copy);
+        usage.remove(replies[index]);
+        replies[index].release();
+        replies[index] = copy;
     }
 
     /** Completes the client's reply. The parts are released first, so that they do not count against it. */
@@ -198,7 +248,12 @@ public final class JoinedReply {
     }
 
     private ByteBuf merge() {
-        ByteBuf merged = merger.apply(replies);
+        ByteBuf merged;
+        try {
+            merged = merger.apply(replies);
+        } catch (SpooledPartException e) {
+            return TooLargeErrors.inMemory(totalBytes(), memoryLimit()).encode();
+        }
         // An array has the error among its elements. Other replies, such as that of INFO, omit the failed part.
         if (partError != null && (RedisProtocol.isError(merged) || merged.getByte(merged.readerIndex()) == '*')) {
             pending.recordRejection(Objects.requireNonNullElse(RouterError.in(merged), partError));

@@ -349,6 +349,12 @@ final class CallQueue implements PendingCalls.Listener {
         return oldest != null && oldest.isRead() && oldest.isAbandoned();
     }
 
+    /** Returns whether the next reply belongs to a client's command. */
+    boolean isOldestCallForClient() {
+        Call oldest = calls.peekSent();
+        return oldest != null && oldest.sender() != null;
+    }
+
     /** Detaches a closed channel. The caller must then call {@link #retryOrFailCalls}. */
     void detach(DisconnectReason reason) {
         if (carriesWrites && calls.hasWriteInFlight()) {
@@ -395,12 +401,12 @@ final class CallQueue implements PendingCalls.Listener {
     /** Measures how long the node has been silent, so that the time behind other calls does not count. */
     @Override
     public long replyDeadlineNanos(Call oldest) {
-        if (!serving || link == null || oldest.maxBlockNanos() > 0) {
+        if (!serving || link == null) {
             return oldest.deadlineNanos;
         }
-        long receivingNanos = Math.max(0, link.lastReadNanos() - replyDueSinceNanos);
-        return replyDueSinceNanos
-                + Math.min(receivingNanos + replyTimeoutNanos, STUCK_TIMEOUT_MULTIPLIER * replyTimeoutNanos);
+        long dueNanos = oldest.maxBlockNanos() > 0 ? oldest.deadlineNanos - replyTimeoutNanos : replyDueSinceNanos;
+        long receivingNanos = Math.max(0, link.lastReadNanos() - dueNanos);
+        return dueNanos + Math.min(receivingNanos + replyTimeoutNanos, STUCK_TIMEOUT_MULTIPLIER * replyTimeoutNanos);
     }
 
     @Override

@@ -295,6 +295,11 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
     }
 
     @Override
+    public boolean isReplyForClient() {
+        return queue.isOldestCallForClient();
+    }
+
+    @Override
     public void onWritable() {
         queue.resumeSendersIfWritable();
     }

@@ -5,6 +5,7 @@ import dev.clockwise.router.io.LoopClock;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.OutputBuffer;
 import dev.clockwise.router.io.ServerText;
+import dev.clockwise.router.io.TooLargeErrors;
 import dev.clockwise.router.io.WriteBatcher;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.router.node.NodeAddress;
@@ -25,6 +26,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +63,11 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             return false;
         }
 
+        /** Returns whether the reply that is arriving is relayed to a client, rather than decoded by the router. */
+        default boolean isReplyForClient() {
+            return false;
+        }
+
         void onWritable();
 
         /** Called at most once, when the channel breaks or cannot be opened. Not called after {@link #close}. */
@@ -73,7 +80,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final ReplyReader reader;
     private final ScriptReplyGuard replyGuard;
 
+    /** The limit for a frame in memory. A larger one is <i>oversized</i>. */
     private final int maxReplyBytes;
+
     private @Nullable Channel channel;
     private @Nullable OutputBuffer outgoing;
     private ByteBuf unread = Unpooled.EMPTY_BUFFER;
@@ -81,6 +90,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final MemoryBudget.Account account;
 
     private final Spool spool;
+
+    /** The spooled bytes of an oversized reply that is arriving. */
+    private final Spool.Account spoolAccount;
 
     /** The frame that is arriving, if it is being spooled or discarded. */
     private @Nullable PartialReply partial;
@@ -105,8 +117,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         this.protocol = protocol;
         this.reader = new ReplyReader(limits.withFrameBytes(Integer.MAX_VALUE));
         this.replyGuard = new ScriptReplyGuard(reader);
-        this.account = memory.openAccount(
-                writeBatcher.loop(), () -> discardReply(RouterError.REPLY_NOT_STORED), spool, this::trySpoolReply);
+        this.account = memory.openAccount(writeBatcher.loop(), this::discardForLackOfRoom, spool, this::trySpoolReply);
+        this.spoolAccount = spool.openProvisionalAccount(writeBatcher.loop(), this::discardForLackOfRoom);
         this.maxReplyBytes = Math.min(limits.frameBytes(), memory.maxReplyBytes());
         this.lastReadNanos = LoopClock.nanoTime(writeBatcher.loop());
     }
@@ -196,7 +208,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         ByteBuf arrived = (ByteBuf) message;
         long growth = ReadBuffers.allocationSize(unread, arrived, targetCapacity());
         if (growth > 0 && !tryReserve(unread.capacity() + growth) && !trySpoolReply()) {
-            discardReply(RouterError.REPLY_NOT_STORED);
+            discardForLackOfRoom();
         }
         unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
         try {
@@ -209,11 +221,51 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (partial != null && !closed) {
             partial.consume(unread);
         }
-        long frameBytes = reader.minFrameBytes() + (partial == null ? 0 : partial.storedBytes());
-        if (frameBytes > maxReplyBytes || (frameBytes > memory.backlogLimit() && listener.isReplyAbandoned())) {
-            discardReply(memory.replyTooLargeError());
+        if (partial == null ? isAssemblingLargeFrame() : !partial.isDiscarded()) {
+            applySizeLimits();
         }
         updateUsage();
+    }
+
+    /** Returns a lower bound on the size of the frame that is arriving. */
+    private long minFrameBytes() {
+        return reader.minFrameBytes() + (partial == null ? 0 : partial.storedBytes());
+    }
+
+    private void applySizeLimits() {
+        long frameBytes = minFrameBytes();
+        boolean isOversized = frameBytes > maxReplyBytes;
+        if ((isOversized && !mayBeOversized()) || (frameBytes > memory.backlogLimit() && listener.isReplyAbandoned())) {
+            discardReply(() -> TooLargeErrors.inMemory(frameBytes, maxReplyBytes));
+        } else if (isOversized && !tryKeepInSpool(frameBytes)) {
+            discardForLackOfRoom();
+        }
+    }
+
+    /** The router decodes errors and its own replies in memory, and copies push messages for their subscribers. */
+    private boolean mayBeOversized() {
+        ByteBuf start = partial == null ? unread : Unpooled.wrappedBuffer(partial.prefix());
+        return !RedisProtocol.isError(start) && !reader.isPush() && listener.isReplyForClient();
+    }
+
+    /** An oversized reply takes only free room, which must include its next read, so that it evicts no client. */
+    private boolean tryKeepInSpool(long frameBytes) {
+        long spooledBytes = partial == null ? 0 : partial.spooledBytes();
+        return frameBytes <= Spool.MAX_REPLY_BYTES
+                && spool.hasRoomFor(frameBytes - spooledBytes + 2 * ReadBuffers.MAX_READ_BYTES)
+                && (partial == null ? trySpoolReply() : spooledBytes > 0);
+    }
+
+    private void discardForLackOfRoom() {
+        long frameBytes = minFrameBytes();
+        discardReply(() -> noRoomError(frameBytes));
+    }
+
+    /** Returns the error for a reply that fits neither in memory nor in the spool. */
+    private RouterError noRoomError(long frameBytes) {
+        return frameBytes > maxReplyBytes
+                ? TooLargeErrors.inSpool(frameBytes, maxReplyBytes, spool)
+                : RouterError.REPLY_NOT_STORED;
     }
 
     private void onFrame(ByteBuf frame) {
@@ -262,18 +314,19 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private boolean trySpoolReply() {
         SpooledBuffer copy = isSpoolable() ? spool.tryWrite(unread) : null;
         if (copy != null) {
-            partial = PartialReply.spooled(reader, unread, copy, maxReplyBytes, account::trySetUsage);
+            partial =
+                    PartialReply.spooled(reader, unread, copy, maxReplyBytes, account::trySetUsage, this::noRoomError);
             updateUsage();
         }
         return copy != null;
     }
 
     /** Discards the partial reply, and the rest of it as it arrives. Its call receives the error instead. */
-    private void discardReply(RouterError error) {
+    private void discardReply(Supplier<RouterError> error) {
         if (partial != null) {
             partial.discardRest(error);
         } else if (isAssemblingLargeFrame()) {
-            partial = PartialReply.discarded(reader, unread, error);
+            partial = PartialReply.discarded(reader, unread, error.get());
         }
         updateUsage();
     }
@@ -283,11 +336,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         unread = ReadBuffers.keepUnread(unread);
         account.setSpoolableBytes(isSpoolable() ? unread.capacity() : 0);
         account.setUsage(unread.capacity() + partialMemoryBytes());
+        if (partial != null) {
+            spoolAccount.setUsage(minFrameBytes() > maxReplyBytes ? partial.spooledBytes() : 0);
+        }
     }
 
     private void clearUsage() {
         account.setSpoolableBytes(0);
         account.setUsage(0);
+        if (spoolAccount.bytes() > 0) {
+            spoolAccount.setUsage(0);
+        }
     }
 
     @Override
@@ -302,7 +361,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         fail(new DisconnectReason(DisconnectReason.Kind.CLOSED_BY_PEER, "the server closed the connection"));
         unread.release();
         unread = Unpooled.EMPTY_BUFFER;
-        discardReply(RouterError.REPLY_NOT_STORED);
+        discardReply(() -> RouterError.REPLY_NOT_STORED);
         clearUsage();
     }
 

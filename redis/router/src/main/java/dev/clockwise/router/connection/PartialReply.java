@@ -7,7 +7,9 @@ import dev.clockwise.wire.resp.ReplyReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ final class PartialReply {
     private final byte[] prefix;
     private final int maxBytes;
     private final LongPredicate reserveMemory;
+    private final LongFunction<RouterError> noRoomError;
 
     /** The bytes received so far, or null if the frame is being discarded. */
     private @Nullable ByteBuf content;
@@ -39,7 +42,9 @@ final class PartialReply {
             @Nullable ByteBuf content,
             RouterError error,
             int maxBytes,
-            LongPredicate reserveMemory) {
+            LongPredicate reserveMemory,
+            LongFunction<RouterError> noRoomError) {
+        this.noRoomError = noRoomError;
         this.reader = reader;
         this.prefix = ByteBufUtil.getBytes(input, input.readerIndex(), PREFIX_BYTES);
         this.content = content;
@@ -52,17 +57,24 @@ final class PartialReply {
     /**
      * Removes the start of a frame from the input, given its spooled copy.
      *
-     * @param maxBytes the size of the largest frame
+     * @param maxBytes the size of the largest frame in memory
      * @param reserveMemory tries to reserve the total memory for a frame that cannot stay in the spool
+     * @param noRoomError returns the error for a frame of at least the given size that fits nowhere
      */
     static PartialReply spooled(
-            ReplyReader reader, ByteBuf input, SpooledBuffer copy, int maxBytes, LongPredicate reserveMemory) {
-        return new PartialReply(reader, input, copy, RouterError.REPLY_NOT_STORED, maxBytes, reserveMemory);
+            ReplyReader reader,
+            ByteBuf input,
+            SpooledBuffer copy,
+            int maxBytes,
+            LongPredicate reserveMemory,
+            LongFunction<RouterError> noRoomError) {
+        return new PartialReply(
+                reader, input, copy, RouterError.REPLY_NOT_STORED, maxBytes, reserveMemory, noRoomError);
     }
 
     /** Discards the start of a frame from the input. */
     static PartialReply discarded(ReplyReader reader, ByteBuf input, RouterError error) {
-        return new PartialReply(reader, input, null, error, 0, bytes -> false);
+        return new PartialReply(reader, input, null, error, 0, bytes -> false, bytes -> error);
     }
 
     byte[] prefix() {
@@ -72,6 +84,14 @@ final class PartialReply {
     /** Returns the number of the frame's bytes that have been moved out of the input and kept. */
     long storedBytes() {
         return content == null ? 0 : content.readableBytes() - keptBytes;
+    }
+
+    boolean isDiscarded() {
+        return content == null;
+    }
+
+    long spooledBytes() {
+        return content instanceof SpooledBuffer ? content.readableBytes() : 0;
     }
 
     long memoryBytes() {
@@ -99,8 +119,9 @@ final class PartialReply {
         }
         if (!content.isWritable(length)) {
             int capacity = Math.max(content.readableBytes() + length, ReadBuffers.targetCapacity(content, 0, maxBytes));
-            if (!reserveMemory.test(memoryBytes() + capacity)) {
-                discardRest(RouterError.REPLY_NOT_STORED);
+            long frameBytes = storedBytes() + Math.max(reader.minFrameBytes(), input.readableBytes());
+            if (frameBytes > maxBytes || !reserveMemory.test(memoryBytes() + capacity)) {
+                discardRest(() -> noRoomError.apply(frameBytes));
                 return;
             }
             ByteBuf larger = ByteBufAllocator.DEFAULT.ioBuffer(capacity);
@@ -112,11 +133,11 @@ final class PartialReply {
     }
 
     /** Frees the content, and discards the remaining bytes as they arrive. Does nothing if that is so already. */
-    void discardRest(RouterError replacement) {
+    void discardRest(Supplier<RouterError> replacement) {
         if (content != null) {
             content.release();
             content = null;
-            error = replacement;
+            error = replacement.get(); // describes the spool without this frame
         }
     }
 

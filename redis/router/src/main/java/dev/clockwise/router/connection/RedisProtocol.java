@@ -48,16 +48,22 @@ public enum RedisProtocol {
         return type == '-' || type == '!';
     }
 
+    /** Returns whether a reply of any size starts with an ASCII text, which must not be empty. */
+    public static boolean startsWith(ByteBuf reply, String prefix) {
+        int start = reply.readerIndex();
+        return reply.getByte(start) == prefix.charAt(0)
+                && reply.readableBytes() >= prefix.length()
+                && reply.toString(start, prefix.length(), StandardCharsets.US_ASCII)
+                        .equals(prefix);
+    }
+
     public static boolean isExecAbort(ByteBuf reply) {
-        return isError(reply) && reply.toString(StandardCharsets.UTF_8).startsWith("-EXECABORT");
+        return startsWith(reply, "-EXECABORT");
     }
 
     /** Returns whether a reply is a replica's READONLY error. */
     static boolean isReadOnlyError(ByteBuf reply) {
-        int start = reply.readerIndex();
-        return reply.getByte(start) == '-'
-                && reply.toString(start, Math.min(reply.readableBytes(), READ_ONLY.length()), StandardCharsets.US_ASCII)
-                        .equals(READ_ONLY);
+        return startsWith(reply, READ_ONLY);
     }
 
     /** Returns whether a frame is MONITOR output: a simple string that starts with a timestamp, even in RESP3. */

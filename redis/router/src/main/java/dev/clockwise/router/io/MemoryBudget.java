@@ -1,7 +1,5 @@
 package dev.clockwise.router.io;
 
-import dev.clockwise.router.error.ErrorPrefix;
-import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.spool.Spool;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
@@ -107,17 +105,9 @@ public final class MemoryBudget {
         return (int) Math.min(512 << 20, heapEighth);
     }
 
-    /** Returns the size of the largest supported reply, which exceeds that of any request. */
+    /** Returns the size of the largest reply in memory, which exceeds that of any request. */
     public int maxReplyBytes() {
         return maxValueBytes() + 2 * FRAMING_BYTES;
-    }
-
-    /** Returns the error that replaces a reply above {@link #maxReplyBytes}. */
-    public RouterError replyTooLargeError() {
-        return ErrorPrefix.TOOLARGE
-                .error("the reply exceeds the router's limit of " + maxReplyBytes()
-                        + " bytes: the command was executed")
-                .withRemedy("request less at a time (GETRANGE reads part of a string), or raise -Xmx");
     }
 
     /** Opens an account. {@code evict} frees the account's memory, and is null for an unevictable account. */

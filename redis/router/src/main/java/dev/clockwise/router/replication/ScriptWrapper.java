@@ -2,8 +2,8 @@ package dev.clockwise.router.replication;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.clockwise.router.connection.RedisProtocol;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.net.URLDecoder;
 import java.util.List;
@@ -22,7 +22,8 @@ public final class ScriptWrapper {
     /** Marks a report in a reply. It is random, so that no stored value can be mistaken for one. */
     private static final String TOKEN = UUID.randomUUID().toString().replace("-", "");
 
-    private static final byte[] TOKEN_BYTES = TOKEN.getBytes(ISO_8859_1);
+    /** The start of an array of two elements, of which the first is a string. */
+    private static final String PAIR = "*2\r\n$";
 
     /**
      * Matches a report: the client's SHA, the number of the script's last line, the line of an error, and the
@@ -76,43 +77,53 @@ public final class ScriptWrapper {
         return TOKEN + (replicaIsFull ? '1' : '0');
     }
 
+    /** Returns how many leading bytes of a script's reply {@link #unwrap} decodes in memory: its error or its report. */
+    public static int decodedBytes(ByteBuf reply) {
+        return RedisProtocol.isError(reply) ? reply.readableBytes() : reportBytes(reply);
+    }
+
+    /** A successful reply with a report is a pair of the report and the result. Returns the result's offset, or 0. */
+    private static int reportBytes(ByteBuf reply) {
+        if (!RedisProtocol.startsWith(reply, PAIR)) {
+            return 0;
+        }
+        int start = reply.readerIndex();
+        int report = reply.indexOf(start + PAIR.length(), reply.writerIndex(), (byte) '\n') + 1;
+        return RedisProtocol.startsWith(reply.duplicate().readerIndex(report), TOKEN)
+                ? reply.indexOf(report, reply.writerIndex(), (byte) '\n') + 1 - start
+                : 0;
+    }
+
     /**
-     * Returns the reply that the unwrapped scripts would have given, and takes ownership of {@code reply}.
+     * Returns the reply that the unwrapped script would have given, and takes ownership of {@code reply}. The result of
+     * a successful script is neither read nor copied.
      *
-     * @param reply the reply to a script, or to a transaction with scripts
-     * @param written receives the undeclared keys that the scripts wrote
+     * @param written receives the undeclared keys that the script wrote
      */
     public static ByteBuf unwrap(ByteBuf reply, List<byte[]> written) {
-        if (ByteBufUtil.indexOf(Unpooled.wrappedBuffer(TOKEN_BYTES), reply.slice()) < 0) {
+        int decodedBytes = decodedBytes(reply);
+        if (decodedBytes == 0) {
             return reply;
         }
-        String text = reply.toString(ISO_8859_1);
-        reply.release();
-        StringBuilder out = new StringBuilder();
-        int copied = 0;
-        for (Matcher report = REPORT.matcher(text); report.find(copied); ) {
-            for (int comma = report.start(4), next; comma < report.end(4); comma = next) {
-                next = comma + 1;
-                while (text.charAt(next) != ',' && text.charAt(next) != ';') {
-                    next++;
-                }
-                written.add(URLDecoder.decode(text.substring(comma + 1, next), ISO_8859_1)
-                        .getBytes(ISO_8859_1));
-            }
-            int lineStart = text.lastIndexOf('\n', report.start()) + 1;
-            int lineEnd = text.indexOf("\r\n", report.end());
-            if (lineStart == report.start()) {
-                // The report is the first of two elements, and the script's reply is the second.
-                out.append(text, copied, text.lastIndexOf("*2\r\n$", lineStart));
-                copied = lineEnd + 2;
-            } else {
-                String error = text.substring(lineStart, report.start()) + text.substring(report.end(), lineEnd);
-                out.append(text, copied, lineStart).append(asUnwrapped(error, report));
-                copied = lineEnd;
-            }
+        String text = reply.toString(reply.readerIndex(), decodedBytes, ISO_8859_1);
+        Matcher report = REPORT.matcher(text);
+        if (!report.find()) {
+            return reply;
         }
-        return Unpooled.wrappedBuffer(
-                out.append(text, copied, text.length()).toString().getBytes(ISO_8859_1));
+        for (int comma = report.start(4), next; comma < report.end(4); comma = next) {
+            next = comma + 1;
+            while (text.charAt(next) != ',' && text.charAt(next) != ';') {
+                next++;
+            }
+            written.add(URLDecoder.decode(text.substring(comma + 1, next), ISO_8859_1)
+                    .getBytes(ISO_8859_1));
+        }
+        if (!RedisProtocol.isError(reply)) {
+            return reply.slice(reply.readerIndex() + decodedBytes, reply.readableBytes() - decodedBytes);
+        }
+        reply.release();
+        String error = text.substring(0, report.start()) + text.substring(report.end());
+        return Unpooled.wrappedBuffer(asUnwrapped(error, report).getBytes(ISO_8859_1));
     }
 
     /** Replaces the wrapper's SHA and line number in an error with those of the client's script. */

@@ -1,6 +1,7 @@
 package dev.clockwise.router.connection;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.error.RouterError;
@@ -34,6 +35,7 @@ class PartialReplyTest implements NodeLink.Listener {
     private final MemoryBudget memory = new MemoryBudget(8 << 20); // a reply may have 1.125 MiB
     private final MemoryBudget.Account others = memory.openAccount(channel.eventLoop(), null);
     private Spool spool = Spool.OFF;
+    private boolean isForClient = true;
 
     private void start(long spoolBytes) {
         spool = Spool.open(SpoolOptions.of(directory).withMaxBytes(spoolBytes));
@@ -71,6 +73,7 @@ class PartialReplyTest implements NodeLink.Listener {
         start(4 << 20);
         for (String reply : List.of(
                 bulk(100_000),
+                bulk(1_500_000),
                 "+" + text(100_000) + "\r\n",
                 "*6000\r\n" + (bulk(10) + ":12345\r\n-ERR " + text(40) + "\r\n").repeat(2000),
                 "|1\r\n+key\r\n" + bulk(30_000) + "%1\r\n" + bulk(30_000) + "*2\r\n_\r\n" + bulk(0))) {
@@ -102,10 +105,40 @@ class PartialReplyTest implements NodeLink.Listener {
     }
 
     @Test
-    void spooledReplyIsSubjectToTheReplyLimit() {
+    void repliesForTheRouterAndPushMessagesKeepTheMemoryLimit() {
         start(4 << 20);
+        others.setUsage(0);
+        receiveInPieces(">20\r\n" + bulk(100_000).repeat(20));
+        isForClient = false;
         receiveInPieces("*20\r\n" + bulk(100_000).repeat(20) + NEXT);
-        assertThat(received).containsExactly("-" + memory.replyTooLargeError().text() + "\r\n", NEXT);
+        assertThat(received).hasSize(3).endsWith(NEXT);
+        assertThat(received.get(0)).startsWith(">2\r\n$7\r\ndropped");
+        assertThat(received.get(1)).startsWith("-TOOLARGE ").contains("limit is 1179648 bytes in memory:");
+    }
+
+    @Test
+    void stringAboveTheLimitOfABufferIsNotSpooled() {
+        start(8L << 30);
+        others.setUsage(0);
+        receiveInPieces("$2147000000\r\n" + text(100_000));
+        assertThat(spool.writtenBytes()).isZero();
+    }
+
+    @Test
+    void oversizedReplyGivesWayToTheRepliesOfOtherClients() {
+        start(4 << 20);
+        String reply = "*30\r\n" + bulk(100_000).repeat(30);
+        receiveInPieces(reply.substring(0, 2_000_000));
+        Spool.Account stalled = spool.openAccount(channel.eventLoop(), () -> received.add("evicted"));
+        stalled.setStalled(true);
+        stalled.setUsage(2_000_000);
+        ByteBuf stored = requireNonNull(spool.tryWrite(Unpooled.wrappedBuffer(new byte[2_000_000])));
+        channel.runPendingTasks();
+        assertThat(spool.usedBytes()).isLessThan(2_100_000);
+        receiveInPieces(reply.substring(2_000_000) + NEXT);
+        stored.release();
+        assertThat(received).hasSize(2).endsWith(NEXT);
+        assertThat(received.get(0)).startsWith("-TOOLARGE ").contains("the spool has room for");
     }
 
     @Test
@@ -127,6 +160,11 @@ class PartialReplyTest implements NodeLink.Listener {
     @Override
     public void onPush(NodeLink link, ByteBuf message) {
         onReply(link, message);
+    }
+
+    @Override
+    public boolean isReplyForClient() {
+        return isForClient;
     }
 
     @Override

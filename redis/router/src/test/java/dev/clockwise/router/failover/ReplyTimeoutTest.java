@@ -99,6 +99,14 @@ class ReplyTimeoutTest extends GatedRouterTestBase {
         assertThat(client.call("GET large")).startsWith("-OUTCOMEUNKNOWN");
     }
 
+    @Test
+    void blockingPopDoesNotTimeOutWhileItsReplyArrives() throws Exception {
+        GatedClient client = start(DEFAULTS);
+        direct.call("EVAL return(redis.call('rpush','q',string.rep('x',1e7))) 0");
+        network.limitChunksPerRoundTrip(1); // 1.3 MB/s
+        assertThat(client.call("BLPOP q 1")).startsWith("*2\r\n$1\r\nq\r\n$10000000");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"BLPOP q 0.2", "XREAD BLOCK 200 STREAMS s 0"})
     void blockingCommandWithATimeoutEndsAtAnUnresponsiveNode(String command) throws Exception {

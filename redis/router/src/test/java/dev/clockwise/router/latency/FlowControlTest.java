@@ -146,11 +146,4 @@ class FlowControlTest extends GatedRouterTestBase {
         network.idle(Duration.ofSeconds(11));
         assertThat(client.roundTrips(repeat(1000, "GET a;"))).isOne();
     }
-
-    @Test
-    void oversizedReplyIsCounted() throws IOException {
-        setLargeValue(40_000_000);
-        assertThat(newClient().call("GETDEL large")).startsWith("-TOOLARGE ");
-        assertThat(router.clients().meter().lostReplyCount()).isOne();
-    }
 }

@@ -92,6 +92,7 @@ class SharedTransactionTest extends GatedRouterTestBase {
 
     @Test
     void replyAboveTheMemoryLimitFailsAlone() throws Exception {
+        spoolOptions = null;
         startRouter(startServers(1));
         direct.call("SETRANGE large 20000000 x");
         assertThat(runBetweenOtherClients("MULTI;GET large;SET a 1;GET large;EXEC;"))

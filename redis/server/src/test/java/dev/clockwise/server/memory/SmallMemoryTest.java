@@ -15,6 +15,7 @@ import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
+import dev.clockwise.topology.document.Revision;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a router with 256 MiB rejects clients that would exhaust its memory, and keeps serving the others. A
- * request or reply is limited to an eighth of that memory, about 32 MiB.
+ * request, or a reply without a spool, is limited to an eighth of that memory, about 32 MiB.
  */
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -77,6 +78,13 @@ class SmallMemoryTest {
                 client.close();
             }
         }
+    }
+
+    private void restartWithoutSpool() throws IOException {
+        router.close();
+        fleet.writeTopology(Revision.of(topology));
+        String timeouts = "timeouts: { connect: 60s, reply: 60s }";
+        router = new SmallRouter(fleet.folder(), fleet.topologyFile().toString(), "spool: off", timeouts, List.of());
     }
 
     private TestClient client() throws IOException {
@@ -221,6 +229,7 @@ class SmallMemoryTest {
 
     @Test
     void aReplyThatIsTooLargeFailsAlone() throws IOException {
+        restartWithoutSpool();
         TestClient client = client();
         writeAndRead(client, keyOf("a"), MIB);
         writeAndRead(client, keyOf("b"), MIB);
@@ -292,6 +301,7 @@ class SmallMemoryTest {
     @Test
     @Tag("exhaustive")
     void aValueThatGrewTooLargeIsReadInParts() throws IOException {
+        restartWithoutSpool();
         TestClient client = client();
         String key = keyOf("a");
         int partBytes = 20 * MIB;

@@ -135,7 +135,7 @@ final class SoakClient implements AutoCloseable {
             case INCOMPLETE_REQUEST -> {} // this client never completes its request
             case OVERSIZED_REPLY -> {
                 expect(OK);
-                assertThat(read()).startsWith("-TOOLARGE ");
+                assertThat(client.read().length).isGreaterThan(800 * LARGE.length());
             }
         }
     }

@@ -56,7 +56,7 @@ class CommandsMarkdownTest {
             | `OVERLOADED` | A queue or memory [limit](limits.md) was reached. | No | After a delay |
             | `TRYAGAIN` | A move held the command too long, or the router's topology is or may be outdated. | No | After a delay |
             | `OUTCOMEUNKNOWN` | The connection was lost or timed out after the command was sent. After a lost connection, the router first retries a read once. | Unknown | Only if idempotent: `SET`, but not `INCR` |
-            | `TOOLARGE` | The reply exceeds a [memory limit](limits.md#memory). | Yes | Read in smaller parts |
+            | `TOOLARGE` | The reply exceeds a [size limit](limits.md#large-replies). | Yes | Read in smaller parts |
             | `CROSSNODE` | The keys are not guaranteed to be on one node. | No | With a common hash tag or unsharded keys; see [Frameworks](frameworks.md) |
             | `NOREPLICAS` | Fewer copies are in sync than the write quorum. | No | When the nodes are back |
             | `KEYTOOLARGE` | The key exceeds the [replication size limit](replication.md#large-keys). | No | With a smaller value |

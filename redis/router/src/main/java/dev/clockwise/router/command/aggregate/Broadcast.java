@@ -29,7 +29,10 @@ final class Broadcast {
                         .filter(RedisProtocol::isError)
                         .findFirst()
                         .map(ByteBuf::retainedDuplicate)
-                        .orElseGet(() -> merge.apply(replies)),
+                        .orElseGet(() -> {
+                            JoinedReply.requireInMemory(replies);
+                            return merge.apply(replies);
+                        }),
                 nodes.size());
         for (int i = 0; i < nodes.size(); i++) {
             backend.sendRead(command, nodes.get(i), joined.newPartCall(i, frame.get(), true));

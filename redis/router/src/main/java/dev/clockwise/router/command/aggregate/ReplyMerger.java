@@ -3,12 +3,14 @@ package dev.clockwise.router.command.aggregate;
 import static dev.clockwise.router.connection.RedisProtocol.isError;
 
 import dev.clockwise.router.backend.ClientContext;
+import dev.clockwise.router.client.JoinedReply;
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.io.ReplyBuilder;
 import dev.clockwise.router.route.Notifications;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
-import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
 import dev.clockwise.wire.resp.ValueParser;
@@ -22,6 +24,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +43,9 @@ public final class ReplyMerger {
         ByteBuf error = first(replies, true);
         if (error != null && !ERROR_TOLERANT.contains(plan.join())) {
             return partialFailure(spec, plan, replies, error, client);
+        }
+        if (plan.join() == ReplyAggregation.AGREED || plan.join() == ReplyAggregation.INFO) {
+            JoinedReply.requireInMemory(replies);
         }
         return switch (plan.join()) {
             case MERGE -> mergeInKeyOrder(replies, plan.partOfKey(), client);
@@ -116,8 +123,14 @@ public final class ReplyMerger {
         throw new IllegalArgumentException("a number was expected");
     }
 
-    /** Returns the elements of an array or set reply. */
+    /** Returns the elements of an array or set reply, which may have any number of them and so must be in memory. */
     public static List<ByteBuf> elements(ByteBuf reply) {
+        JoinedReply.requireInMemory(reply);
+        return results(reply);
+    }
+
+    /** Returns the elements of a reply that has one for each command or argument of the request. */
+    public static List<ByteBuf> results(ByteBuf reply) {
         byte type = reply.getByte(reply.readerIndex());
         if (type != '*' && type != '~') {
             throw new IllegalArgumentException("an array was expected");
@@ -169,10 +182,30 @@ public final class ReplyMerger {
     }
 
     public static ByteBuf array(List<ByteBuf> elements, ClientContext client) {
-        return client.encode(out -> {
-            out.array(elements.size());
-            elements.forEach(out::raw);
+        long bytes = RespWriter.headerLength(elements.size())
+                + elements.stream().mapToLong(ByteBuf::readableBytes).sum();
+        return array(elements.size(), bytes, i -> elements.get(i).retain(), client);
+    }
+
+    /** Returns an array whose elements are created and released in turn, so that they need not fit in memory together. */
+    public static ByteBuf array(int count, long expectedBytes, IntFunction<ByteBuf> newElement, ClientContext client) {
+        return build(client, expectedBytes, out -> {
+            out.writer().array(count);
+            for (int i = 0; i < count; i++) {
+                ByteBuf element = newElement.apply(i);
+                try {
+                    out.append(element);
+                } finally {
+                    element.release();
+                }
+            }
         });
+    }
+
+    /** Builds a reply for a client. See {@link ReplyBuilder#build}. */
+    public static ByteBuf build(ClientContext client, long expectedBytes, Consumer<ReplyBuilder> content) {
+        FleetLoop loop = client.session().loop();
+        return ReplyBuilder.build(loop.memory(), loop.spool(), expectedBytes, content);
     }
 
     /**
@@ -199,23 +232,20 @@ public final class ReplyMerger {
             }
             bytes += (long) (reply.writerIndex() - bounds[part][0]) * (isError(reply) ? expected[part] : 1);
         }
-        if (bytes > client.session().loop().memory().maxReplyBytes()) {
-            return client.session().loop().memory().replyTooLargeError().encode();
-        }
-        int[] next = new int[replies.length];
-        ByteBuf joined = ReadBuffers.allocate((int) bytes);
-        RespWriter out = new RespWriter(joined, client.respVersion()).array(partOfKey.length);
-        for (int part : partOfKey) {
-            if (bounds[part].length == expected[part] + 1) {
-                int start = bounds[part][next[part]++];
-                joined.writeBytes(replies[part], start, bounds[part][next[part]] - start);
-            } else if (isError(replies[part])) {
-                out.raw(replies[part]);
-            } else {
-                out.error(RouterError.UNEXPECTED_REPLY.text());
+        return build(client, bytes, out -> {
+            int[] next = new int[replies.length];
+            out.writer().array(partOfKey.length);
+            for (int part : partOfKey) {
+                if (bounds[part].length == expected[part] + 1) {
+                    int start = bounds[part][next[part]++];
+                    out.append(replies[part], start, bounds[part][next[part]] - start);
+                } else if (isError(replies[part])) {
+                    out.append(replies[part]);
+                } else {
+                    out.writer().error(RouterError.UNEXPECTED_REPLY.text());
+                }
             }
-        }
-        return joined;
+        });
     }
 
     /**

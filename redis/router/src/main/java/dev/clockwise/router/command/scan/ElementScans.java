@@ -14,7 +14,6 @@ import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
@@ -29,6 +28,7 @@ public final class ElementScans {
 
     private static final int SERVER_HASH_MASK = (1 << SERVER_HASH_BITS) - 1;
     private static final int CURSOR_ARGUMENT = 2;
+    private static final int MAX_CURSOR_DIGITS = 19;
 
     /** A cursor that matches no server and therefore restarts the scan. */
     private static final long RESTART_CURSOR = 1L << SERVER_HASH_BITS;
@@ -84,26 +84,26 @@ public final class ElementScans {
         }
         String clientCursor =
                 Long.toString(restart ? RESTART_CURSOR : (serverCursor << SERVER_HASH_BITS) | serverHash(node));
-        return client.encode(out -> out.array(2).bulkString(clientCursor).raw(page.get(1)));
+        long bytes = (long) reply.readableBytes() + MAX_CURSOR_DIGITS;
+        return ReplyMerger.build(client, bytes, out -> {
+            out.writer().array(2).bulkString(clientCursor);
+            out.append(page.get(1));
+        });
     }
 
     /** Rewrites the cursors in an EXEC reply. {@code scans} holds the indexes of the scan commands. */
     public static ByteBuf withClientCursor(ClientContext client, Node node, ByteBuf reply, BitSet scans) {
-        List<ByteBuf> replies = new ArrayList<>(ValueParser.elements(reply));
+        List<ByteBuf> replies = ValueParser.elements(reply);
         if (reply.getByte(reply.readerIndex()) != '*' || replies.size() < scans.length()) {
             return reply.retainedDuplicate(); // The transaction was not executed.
         }
-        List<ByteBuf> rewrittenPages = new ArrayList<>();
-        try {
-            scans.stream().forEach(index -> {
-                ByteBuf page = withClientCursor(client, node, replies.get(index), false);
-                rewrittenPages.add(page);
-                replies.set(index, page);
-            });
-            return ReplyMerger.array(replies, client);
-        } finally {
-            rewrittenPages.forEach(ByteBuf::release);
-        }
+        return ReplyMerger.array(
+                replies.size(),
+                reply.readableBytes() + (long) scans.cardinality() * MAX_CURSOR_DIGITS,
+                i -> scans.get(i)
+                        ? withClientCursor(client, node, replies.get(i), false)
+                        : replies.get(i).retainedDuplicate(),
+                client);
     }
 
     private static long parseCursor(ByteBuf blob) {

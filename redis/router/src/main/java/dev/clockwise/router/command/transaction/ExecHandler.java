@@ -14,6 +14,7 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.error.RouterError;
+import dev.clockwise.router.spool.SpooledBuffer;
 import dev.clockwise.wire.command.CommandKind;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.reply.RespConversions;
@@ -184,7 +185,9 @@ final class ExecHandler {
                 : redirects.scheduleRetry(command, redirect, node, 0, resend);
     }
 
+    /** A spooled reply is not searched, which would take longer than opening a new connection. */
     private static boolean mayContainError(ByteBuf reply) {
-        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(RespConversions.toArgument("\r\n-")), reply.slice()) >= 0;
+        return SpooledBuffer.in(reply) != null
+                || ByteBufUtil.indexOf(Unpooled.wrappedBuffer(RespConversions.toArgument("\r\n-")), reply.slice()) >= 0;
     }
 }

@@ -18,6 +18,7 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.command.ReplyAggregation;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
+import dev.clockwise.wire.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,30 +119,28 @@ final class SplitTransaction {
             return partReplies[0].retainedDuplicate();
         }
         ByteBuf[] replies = Arrays.stream(partReplies).map(this::rewriteAbort).toArray(ByteBuf[]::new);
-        List<List<ByteBuf>> values = Arrays.stream(replies)
-                .map(reply -> RedisProtocol.isError(reply) ? List.<ByteBuf>of() : ReplyMerger.elements(reply))
-                .toList();
-        List<ByteBuf> joined = new ArrayList<>();
         try {
-            for (Step step : steps) {
-                ByteBuf[] stepReplies = new ByteBuf[step.positions().size()];
-                for (int i = 0; i < stepReplies.length; i++) {
-                    ReplyPosition position = step.positions().get(i);
-                    stepReplies[i] = RedisProtocol.isError(replies[position.part()])
-                            ? replies[position.part()]
-                            : values.get(position.part()).get(position.index());
-                }
-                RoutePlan plan = step.plan();
-                joined.add(
-                        plan == null
-                                ? stepReplies[0].retainedDuplicate()
-                                : ReplyMerger.join(step.spec(), plan, stepReplies, client));
-            }
-            return ReplyMerger.array(joined, client);
+            List<List<ByteBuf>> values = Arrays.stream(replies)
+                    .map(reply -> RedisProtocol.isError(reply) ? List.<ByteBuf>of() : ReplyMerger.results(reply))
+                    .toList();
+            Function<ReplyPosition, ByteBuf> replyAt = position -> RedisProtocol.isError(replies[position.part()])
+                    ? replies[position.part()]
+                    : values.get(position.part()).get(position.index());
+            long bytes = RespWriter.headerLength(steps.size())
+                    + steps.stream()
+                            .flatMap(step -> step.positions().stream())
+                            .mapToLong(position -> replyAt.apply(position).readableBytes())
+                            .sum();
+            return ReplyMerger.array(steps.size(), bytes, i -> join(steps.get(i), replyAt), client);
         } finally {
-            joined.forEach(ByteBuf::release);
             Arrays.stream(replies).forEach(ByteBuf::release);
         }
+    }
+
+    private ByteBuf join(Step step, Function<ReplyPosition, ByteBuf> replyAt) {
+        ByteBuf[] replies = step.positions().stream().map(replyAt).toArray(ByteBuf[]::new);
+        RoutePlan plan = step.plan();
+        return plan == null ? replies[0].retainedDuplicate() : ReplyMerger.join(step.spec(), plan, replies, client);
     }
 
     /**

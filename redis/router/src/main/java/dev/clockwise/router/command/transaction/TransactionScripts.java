@@ -65,8 +65,7 @@ final class TransactionScripts {
     }
 
     private static boolean isNoScript(ByteBuf reply) {
-        return RedisProtocol.isError(reply)
-                && reply.toString(StandardCharsets.ISO_8859_1).startsWith("-NOSCRIPT");
+        return RedisProtocol.startsWith(reply, "-NOSCRIPT");
     }
 
     /** Hides an argument that is not a SHA, because it could be a value. */

@@ -321,7 +321,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
 
     private ByteBuf unwrap(Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
         List<byte[]> written = new ArrayList<>();
-        ByteBuf reply = wrappedScripts.unwrap(wrappedReply, true, written);
+        ByteBuf reply = wrappedScripts.unwrapTransaction(wrappedReply, written);
         wrappedScripts.filterOwnedKeys(table, node, written).forEach(undeclared);
         return reply;
     }

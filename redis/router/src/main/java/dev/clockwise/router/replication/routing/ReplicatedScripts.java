@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.catalog.Script;
 import dev.clockwise.router.catalog.ScriptPolicy;
+import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.Remedy;
 import dev.clockwise.router.error.RouterError;
@@ -12,6 +13,8 @@ import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.Membership;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.io.Futures;
+import dev.clockwise.router.io.ReplyBuilder;
+import dev.clockwise.router.io.TooLargeErrors;
 import dev.clockwise.router.membership.Holder;
 import dev.clockwise.router.node.Endpoint;
 import dev.clockwise.router.replication.ReplicationScript;
@@ -24,6 +27,7 @@ import dev.clockwise.wire.command.CommandSpec;
 import dev.clockwise.wire.resp.Request;
 import dev.clockwise.wire.resp.RespWriter;
 import dev.clockwise.wire.resp.Value;
+import dev.clockwise.wire.resp.ValueParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -190,13 +194,56 @@ public final class ReplicatedScripts {
      * too, so a script that may write gets OUTCOMEUNKNOWN.
      */
     ByteBuf unwrap(ByteBuf reply, boolean mayWrite, List<byte[]> written) {
-        if (!mayWrite || !RouterError.isTooLarge(reply)) {
-            return ScriptWrapper.unwrap(reply, written);
+        int memoryLimit = loop.memory().maxReplyBytes();
+        if ((mayWrite && RouterError.isTooLarge(reply)) || ScriptWrapper.decodedBytes(reply) > memoryLimit) {
+            return onReportLost(reply);
         }
+        ByteBuf result = ScriptWrapper.unwrap(reply, written);
+        int resultBytes = result.readableBytes();
+        if (resultBytes <= memoryLimit || !RedisProtocol.isError(result)) {
+            return result;
+        }
+        result.release(); // errors are decoded in memory, and the report has hidden this one from the connection
+        return TooLargeErrors.inMemory(resultBytes, memoryLimit).encode();
+    }
+
+    /** Unwraps the reply of each script in the reply to EXEC, and takes ownership of that. */
+    ByteBuf unwrapTransaction(ByteBuf reply, List<byte[]> written) {
+        if (!RedisProtocol.startsWith(reply, "*") || RedisProtocol.isNil(reply)) {
+            return unwrap(reply, true, written);
+        }
+        List<ByteBuf> results = ValueParser.elements(reply);
+        long decodedBytes =
+                results.stream().mapToLong(ScriptWrapper::decodedBytes).sum();
+        if (decodedBytes == 0) {
+            return reply;
+        } else if (decodedBytes > loop.memory().maxReplyBytes()) {
+            return onReportLost(reply);
+        }
+        // The keys are needed even if there is no room for the new reply.
+        List<ByteBuf> unwrapped = results.stream()
+                .map(result -> ScriptWrapper.unwrap(result.retain(), written))
+                .toList();
+        try {
+            return ReplyBuilder.build(loop.memory(), loop.spool(), reply.readableBytes(), out -> {
+                out.writer().array(unwrapped.size());
+                unwrapped.forEach(out::append);
+            });
+        } finally {
+            unwrapped.forEach(ByteBuf::release);
+            reply.release();
+        }
+    }
+
+    private ByteBuf onReportLost(ByteBuf reply) {
+        RouterError cause = RouterError.in(reply);
         reply.release();
-        String problem = "the reply of a script was too large for the router, so any undeclared keys that the script"
-                + " wrote are not replicated";
-        String remedy = "return less data or raise -Xmx, then run clockwise audit --repair";
+        String size = cause != null
+                ? cause.problem().text()
+                : "its errors and key names exceed " + loop.memory().maxReplyBytes() + " bytes";
+        String problem = "the reply of a script was too large for the router (" + size
+                + "), so any undeclared keys that the script wrote are not replicated";
+        String remedy = "return less data, or raise spool.size or -Xmx, then run clockwise audit --repair";
         warn(problem + ": " + remedy);
         return ErrorPrefix.OUTCOMEUNKNOWN
                 .error(problem)
