@@ -56,8 +56,18 @@ class OversizedReplyTest extends GatedRouterTestBase {
         assertThat(client.call("EVAL return{err=string.rep('x',4e7)} 1 k"))
                 .startsWith("-TOOLARGE ")
                 .contains(IN_MEMORY + ":");
-        direct.ask("EVAL", "for i = 1, 40 do redis.call('set', i .. string.rep('x', 1e6), 1) end", "0");
+        direct.ask("EVAL", "redis.call('set', string.rep('x', 4e7), 1)", "0");
         assertThat(client.call("KEYS *")).startsWith("-TOOLARGE ").contains(IN_MEMORY + ":");
+    }
+
+    @Test
+    void keysAreListedWithoutTheRoutersOwn() throws Exception {
+        startRouter(startServers(1));
+        direct.ask("EVAL", "for i = 1, 4000 do redis.call('set', i .. string.rep('x', 1e4), 1) end", "0");
+        direct.call("SET clockwise:fence 0");
+        GatedClient client = newClient();
+        assertThat(client.call("KEYS *")).startsWith("*4000\r\n");
+        assertThat(client.call("SCAN 0 COUNT 9000")).startsWith("*2\r\n$1\r\n0\r\n*4000\r\n");
     }
 
     @Test

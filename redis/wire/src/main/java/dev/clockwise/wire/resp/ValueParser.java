@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,16 +63,37 @@ public final class ValueParser {
      * released.
      */
     public static List<ByteBuf> elements(ByteBuf frame) {
+        List<ByteBuf> elements = new ArrayList<>();
+        iterate(frame).forEach(elements::add);
+        return elements;
+    }
+
+    /** Like {@link #elements}, but creates each slice on demand. */
+    public static Iterable<ByteBuf> iterate(ByteBuf frame) {
+        return () -> iterator(frame);
+    }
+
+    private static Iterator<ByteBuf> iterator(ByteBuf frame) {
         ByteBuf in = skipAttributes(frame.duplicate());
         byte type = in.getByte(in.readerIndex());
         if (type != '*' && type != '~' && type != '>') {
-            return List.of(frame.slice());
+            return List.of(frame.slice()).iterator();
         }
-        List<ByteBuf> elements = new ArrayList<>();
-        for (long remaining = readCount(in); remaining > 0; remaining--) {
-            elements.add(readFrame(in));
-        }
-        return elements;
+        long count = readCount(in);
+        return new Iterator<>() {
+            private long remaining = count;
+
+            @Override
+            public boolean hasNext() {
+                return remaining > 0;
+            }
+
+            @Override
+            public ByteBuf next() {
+                remaining--;
+                return readFrame(in);
+            }
+        };
     }
 
     /** Returns the index at which each element of an array starts, followed by the index of the array's end. */

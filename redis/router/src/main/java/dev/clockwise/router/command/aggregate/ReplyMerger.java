@@ -124,7 +124,7 @@ public final class ReplyMerger {
     }
 
     /** Returns the elements of an array or set reply, which may have any number of them and so must be in memory. */
-    public static List<ByteBuf> elements(ByteBuf reply) {
+    static List<ByteBuf> elements(ByteBuf reply) {
         JoinedReply.requireInMemory(reply);
         return results(reply);
     }
@@ -181,7 +181,7 @@ public final class ReplyMerger {
         return array(all, client);
     }
 
-    public static ByteBuf array(List<ByteBuf> elements, ClientContext client) {
+    private static ByteBuf array(List<ByteBuf> elements, ClientContext client) {
         long bytes = RespWriter.headerLength(elements.size())
                 + elements.stream().mapToLong(ByteBuf::readableBytes).sum();
         return array(elements.size(), bytes, i -> elements.get(i).retain(), client);

@@ -41,6 +41,7 @@ public final class KeyListing {
 
     private static final int NODE_BITS = 21;
     private static final int CURSOR_BITS = 42;
+    private static final int MAX_PAGE_HEADER_BYTES = 32;
 
     /** A cursor that matches no node and therefore restarts the scan. */
     private static final long RESTART_CURSOR = 1L << NODE_BITS;
@@ -101,13 +102,12 @@ public final class KeyListing {
         boolean scanComplete = nodeCursor == 0 && isLastNode;
         long nextIndex = nodeCursor == 0 ? index + 1L : index;
         long next = scanComplete ? 0 : (nodeCursor << NODE_BITS) | (nodeNumberBase(planner) + nextIndex);
-        List<ByteBuf> keys =
-                filterVisible(planner, planner.table().oneNodePerServer().get(index), elements.get(1));
-        return client.encode(out -> {
-            out.array(2)
-                    .bulkString(Long.toUnsignedString(command.failedOver() ? RESTART_CURSOR : next))
-                    .array(keys.size());
-            keys.forEach(out::raw);
+        Node node = planner.table().oneNodePerServer().get(index);
+        VisibleKeys keys = new VisibleKeys(client.session().loop().memory().maxReplyBytes());
+        keys.add(elements.get(1), key -> isVisible(planner, node, key));
+        return ReplyMerger.build(client, MAX_PAGE_HEADER_BYTES + keys.encodedBytes(), out -> {
+            out.writer().array(2).bulkString(Long.toUnsignedString(command.failedOver() ? RESTART_CURSOR : next));
+            keys.writeTo(out);
         });
     }
 
@@ -153,20 +153,15 @@ public final class KeyListing {
     }
 
     private ByteBuf mergeVisible(ClientContext client, RoutePlanner planner, List<Node> nodes, ByteBuf[] replies) {
-        List<ByteBuf> keys = new ArrayList<>();
+        VisibleKeys keys = new VisibleKeys(client.session().loop().memory().maxReplyBytes());
         for (int i = 0; i < replies.length; i++) {
             if (RedisProtocol.isError(replies[i])) {
                 return replies[i].retainedDuplicate();
             }
-            keys.addAll(filterVisible(planner, nodes.get(i), replies[i]));
+            Node node = nodes.get(i);
+            keys.add(replies[i], key -> isVisible(planner, node, key));
         }
-        return ReplyMerger.array(keys, client);
-    }
-
-    private List<ByteBuf> filterVisible(RoutePlanner planner, Node node, ByteBuf keys) {
-        return ReplyMerger.elements(keys).stream()
-                .filter(key -> isVisible(planner, node, ValueParser.parse(key)))
-                .toList();
+        return ReplyMerger.build(client, keys.encodedBytes(), keys::writeTo);
     }
 
     private boolean isVisible(RoutePlanner planner, Node node, Value key) {
