@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -48,6 +49,12 @@ public final class RedisListener implements AutoCloseable {
 
     private static final WriteBufferWaterMark REPLY_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
     private static final int BACKLOG = 1024;
+
+    /**
+     * How long a drain keeps the connections that do not pop. A worker can record its job on another connection, and Celery
+     * discards a pop in flight when it loses a subscription.
+     */
+    private static final Duration WORKER_GRACE_PERIOD = Duration.ofSeconds(1);
 
     private final ServerThreads threads;
     private final boolean ownsThreads;
@@ -260,13 +267,13 @@ public final class RedisListener implements AutoCloseable {
 
     /** Shuts down gracefully: stops accepting clients, waits up to {@code timeout} for pending replies, and closes. */
     public void drain(Duration timeout) {
-        startDraining();
+        startDraining(timeout);
         threads.await(timeout, this::isDrained);
         close();
     }
 
-    /** Stops accepting clients, and closes each existing connection after its pending replies are sent. */
-    void startDraining() {
+    /** Stops accepting clients and popping, and closes each existing connection after its pending replies are sent. */
+    void startDraining(Duration timeout) {
         draining = true;
         LOG.info("cluster {} is draining: accepting no new clients and finishing pending replies", clusterName);
         await(channel.close());
@@ -274,7 +281,10 @@ public final class RedisListener implements AutoCloseable {
         if (!closed.get()) {
             router.fleet().loops().forEach(loop -> await(loop.eventLoop().submit(() -> {})));
         }
-        clients().all().forEach(client -> client.session().drain());
+        Duration delay = clients().servesWorkers()
+                ? Collections.min(List.of(WORKER_GRACE_PERIOD, timeout.dividedBy(2)))
+                : Duration.ZERO;
+        clients().all().forEach(client -> client.session().drain(delay));
     }
 
     /** Returns whether all clients are gone. A socket outlives its session while the client reads its last replies. */

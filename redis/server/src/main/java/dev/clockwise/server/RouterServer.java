@@ -136,7 +136,7 @@ public final class RouterServer implements AutoCloseable {
 
     /** Shuts down gracefully: stops accepting clients, waits up to {@code timeout} for pending replies, and closes. */
     public void drain(Duration timeout) {
-        clusters.forEach(running -> running.listener().startDraining());
+        clusters.forEach(running -> running.listener().startDraining(timeout));
         threads.await(
                 timeout,
                 () -> clusters.stream().allMatch(running -> running.listener().isDrained()));

@@ -28,7 +28,7 @@ class DrainTest {
 
     /** Returns once the drain has reached all clients. Its timeout is longer than that of the test. */
     private static CompletableFuture<Void> startDrain(ServedRouter router) throws Exception {
-        router.listener().startDraining();
+        router.listener().startDraining(Duration.ofHours(1));
         router.fleet().loops().forEach(loop -> loop.eventLoop().submit(() -> {}).syncUninterruptibly());
         return CompletableFuture.runAsync(() -> router.listener().drain(Duration.ofHours(1)));
     }

@@ -66,6 +66,11 @@ public final class Command {
         return routingMode;
     }
 
+    /** Returns whether the command takes an element from a queue, or waits for one. */
+    public boolean isPop() {
+        return spec.isPop() || routingMode == RoutingMode.BLOCKING;
+    }
+
     public PendingReply pending() {
         return pending;
     }

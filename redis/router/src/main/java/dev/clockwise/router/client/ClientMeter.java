@@ -20,7 +20,8 @@ public final class ClientMeter {
     void recordRejection(ClientSession session, RouterError error) {
         rejections.record(error, session.sink().remoteAddress(), session.loop().nanoTime());
         if (error.prefix() == ErrorPrefix.TOOLARGE) {
-            recordLostReplies(session, 1, "the router replied TOOLARGE; request less at a time, or raise spool.size or -Xmx");
+            recordLostReplies(
+                    session, 1, "the router replied TOOLARGE; request less at a time, or raise spool.size or -Xmx");
         }
     }
 

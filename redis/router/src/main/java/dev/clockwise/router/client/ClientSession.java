@@ -14,6 +14,7 @@ import dev.clockwise.wire.ProtocolException;
 import dev.clockwise.wire.resp.ReadBuffers;
 import dev.clockwise.wire.resp.Request;
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,11 @@ public final class ClientSession {
         /** Called when data arrives that cannot be served yet. */
         void onRequestsBuffered();
 
-        /** Called when the router starts to shut down. Returns whether the client must still be served. */
-        boolean onDrain();
+        /** Called when the router starts to shut down. From then on, the client's next pop must close the session. */
+        void onDrain();
+
+        /** Returns whether the client is blocked or has just popped, and so may have to record a job. */
+        boolean mayHoldJob();
 
         /** Called when the client half-closes the connection. */
         void onInputClosed();
@@ -392,12 +396,23 @@ public final class ClientSession {
         closeGracefully();
     }
 
-    /** Closes gracefully, unless the {@linkplain Handler#onDrain handler} does that later. May be called from any thread. */
-    public void drain() {
+    /**
+     * Stops popping, and closes gracefully after a delay. A client that {@linkplain Handler#mayHoldJob may hold a job} is
+     * served until its next pop instead. May be called from any thread.
+     */
+    public void drain(Duration delay) {
+        Runnable close = () -> {
+            if (!closed && !handler.mayHoldJob()) {
+                closeGracefully();
+            }
+        };
         loop.eventLoop().execute(() -> {
             draining = true;
-            if (!closed && !handler.onDrain()) {
-                closeGracefully();
+            handler.onDrain();
+            if (delay.isZero()) {
+                close.run();
+            } else {
+                loop.schedule(delay.toNanos(), close);
             }
         });
     }

@@ -56,7 +56,7 @@ final class CommandExecutor {
         Request request = command.request();
         boolean ownershipTransferred = false;
         try {
-            if (isPop(command) && !admitPop(client, command)) {
+            if (command.isPop() && !admitPop(client, command)) {
                 return;
             }
             if (client.session().database() != 0 && needsDatabase(command.routingMode())) {
@@ -94,10 +94,6 @@ final class CommandExecutor {
             moveWaits.add(loop.nanoTime() - command.heldAtNanos().getAsLong());
             command.heldAtNanos(OptionalLong.empty());
         }
-    }
-
-    private static boolean isPop(Command command) {
-        return command.spec().isPop() || command.routingMode() == RoutingMode.BLOCKING;
     }
 
     /** Closes the connection instead if the router is shutting down, because the worker could not finish the job. */

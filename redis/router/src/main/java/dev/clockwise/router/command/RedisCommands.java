@@ -45,12 +45,6 @@ public final class RedisCommands {
     /** A client that has popped within this time may be about to record the job, and is served during a drain. */
     private static final long RECENT_POP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /**
-     * Lets a drain cancel the blocked commands before it closes the subscribers. When Celery loses a subscription, it also
-     * discards its other connections, with any job that one of them pops meanwhile.
-     */
-    private static final long SUBSCRIBER_DRAIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final CommandExecutor executor;
@@ -158,6 +152,9 @@ public final class RedisCommands {
         }
         sampler.onCommand(backend.planner(), spec, request, session.database());
         Command command = new Command(client, spec, routingMode, request, pending);
+        if (command.isPop()) {
+            clients.onPop();
+        }
         client.scripts().onCommand(command);
         client.outages().onCommand(command, backend.planner());
         executor.execute(client, command, backend);
@@ -302,16 +299,14 @@ public final class RedisCommands {
         }
 
         @Override
-        public boolean onDrain() {
+        public void onDrain() {
             resumeIfAwaitingNode();
             blocking.unblock(this);
-            if (isBlocked() || hasPoppedWithin(RECENT_POP_NANOS)) {
-                return true;
-            }
-            if (isSubscribed()) {
-                loop.schedule(SUBSCRIBER_DRAIN_DELAY_NANOS, session()::closeGracefully);
-            }
-            return isSubscribed();
+        }
+
+        @Override
+        public boolean mayHoldJob() {
+            return isBlocked() || hasPoppedWithin(RECENT_POP_NANOS);
         }
 
         @Override

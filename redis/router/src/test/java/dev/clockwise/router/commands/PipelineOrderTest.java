@@ -83,8 +83,9 @@ class PipelineOrderTest {
         RedisServer server = fleet.startServer();
         FaultProxy proxy = fleet.add(FaultProxy.start(server.port()));
         // With one node, the lost connection would close the client's instead of failing its commands.
-        TestRouter router = fleet.startRouter(fleet.startServer().port(), proxy.port());
-        assertThat(router.owner("q")).isEqualTo("b");
+        TestRouter router =
+                fleet.startRouter(List.of(TestFleet.node("a", proxy.port()).withWeight(50), fleet.startNode("b")));
+        assertThat(router.owner("q")).isEqualTo("a");
         TestClient direct = fleet.add(server.connect());
         TestClient client = router.openClient();
         assertThat(client.call("RPUSH q a")).isEqualTo(":1\r\n");

@@ -168,8 +168,8 @@ public class TestRouter implements AutoCloseable {
     /** Waits until the router's reason for a node's state contains a text. */
     public void awaitReason(String id, String text) {
         Waits.until(() -> fleet().statuses().stream()
-                .anyMatch(status ->
-                        status.node().id().equals(id) && status.why().contains(text)));
+                .anyMatch(
+                        status -> status.node().id().equals(id) && status.why().contains(text)));
     }
 
     @Override

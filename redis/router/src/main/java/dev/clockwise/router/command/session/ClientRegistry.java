@@ -14,6 +14,20 @@ public final class ClientRegistry {
     private final ClientMeter meter = new ClientMeter();
     private final SortedMap<Long, RedisClient> sessions = new ConcurrentSkipListMap<>();
 
+    private volatile boolean servesWorkers;
+
+    /** Records that a client has sent a pop or a blocking command. */
+    public void onPop() {
+        if (!servesWorkers) { // a volatile write for each pop would slow down the other threads
+            servesWorkers = true;
+        }
+    }
+
+    /** Returns whether any client has ever sent a pop or a blocking command. */
+    public boolean servesWorkers() {
+        return servesWorkers;
+    }
+
     /** Allocates a unique client id. */
     public long nextId() {
         return ids.incrementAndGet();
