@@ -103,6 +103,28 @@ class SubscriberOutageTest {
     }
 
     @Test
+    void unshardedPatternIsDisconnectedIfScriptsPublishOnTheFailedNode() throws Exception {
+        ServedRouter router = start("");
+        TestClient subscriber = subscribe(router, "new*");
+        fleet.callNode("b", "EVAL redis.call('PUBLISH','news','hello') 0");
+        assertThat(subscriber.read()).asString(UTF_8).endsWith("hello\r\n");
+
+        fleet.restart("b");
+
+        assertThat(subscriber.isClosed()).isTrue();
+    }
+
+    @Test
+    void nodeThatRefusesTheSubscriberCausesAnError() throws Exception {
+        ServedRouter router = start("");
+        fleet.callNode("b", "CONFIG SET maxclients 1");
+
+        assertThat(router.openClient().call("PSUBSCRIBE c:*"))
+                .startsWith("-NODEDOWN")
+                .contains("max number of clients");
+    }
+
+    @Test
     void lostConnectionToARunningNodeDisconnectsThePattern() throws Exception {
         ServedRouter router = start("");
         TestClient subscriber = subscribe(router, "c:*");

@@ -138,13 +138,13 @@ public abstract class ClientContext {
         return sequence > 0 && sequence > lastCommandSequence - session.inFlight();
     }
 
-    /** Records that the client is receiving the result of a pop. */
+    /** Records that the client has sent a nonblocking pop, or that its blocking command has returned an element. */
     public final void onPop() {
         hasPopped = true;
         lastPopNanos = session.loop().nanoTime();
     }
 
-    /** Returns whether the client has received the result of a pop within the given time. */
+    /** Returns whether {@link #onPop} was called within the given time. */
     public final boolean hasPoppedWithin(long nanos) {
         return hasPopped && session.loop().nanoTime() - lastPopNanos < nanos;
     }

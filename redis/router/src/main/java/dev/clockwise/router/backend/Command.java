@@ -36,6 +36,7 @@ public final class Command {
     private @Nullable Script script;
     private boolean scriptsResolved;
     private boolean failedOver;
+    private int failedConnects;
     private boolean ignoresReadPolicy;
     private Set<Node> ringReplicas = Set.of();
     private List<byte[]> transactionKeys = List.of();
@@ -178,6 +179,11 @@ public final class Command {
 
     public void blockedAtNanos(long nanoTime) {
         blockedAtNanos = OptionalLong.of(nanoTime);
+    }
+
+    /** Counts an attempt of a blocking command whose connection could not be opened, and returns their number. */
+    public int countFailedConnect() {
+        return ++failedConnects;
     }
 
     /** Returns the time at which resharding held the command, in nanoseconds. */

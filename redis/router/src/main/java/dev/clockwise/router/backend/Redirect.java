@@ -4,6 +4,7 @@ import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.error.ServerError;
 import dev.clockwise.router.io.ServerText;
 import io.netty.buffer.ByteBuf;
@@ -104,6 +105,23 @@ public record Redirect(Kind kind, ErrorReply error) {
     /** Returns the {@code HOST:PORT} of the node to retry on. */
     public String address() {
         return error.text().substring(error.text().lastIndexOf(' ') + 1);
+    }
+
+    /** Returns whether the slot's server is unreachable, or the cluster does not serve the slot now. */
+    public boolean isOutage() {
+        return error instanceof RouterError own
+                ? own.isOutage()
+                : UNAVAILABLE.matcher(error.text()).matches();
+    }
+
+    /** Like {@link #clientError()}, but returns an outage if that closes the connection of the command's client. */
+    public ErrorReply clientError(Command command) {
+        return error instanceof ServerError && isOutage() && command.pending().closesOnOutage()
+                ? ErrorPrefix.NODEDOWN
+                        .error("the cluster does not serve this slot")
+                        .withDetail(error.text(), "")
+                        .withOutage(true)
+                : clientError();
     }
 
     /** Returns the error for the client once retries are exhausted. Clients never receive MOVED or ASK. */

@@ -60,7 +60,7 @@ public final class CommandDiscovery implements TableWatcher {
     /** Nodes that have been or are being queried. Confined to the event loop. */
     private final Set<Endpoint> queried = new HashSet<>();
 
-    /** Nodes whose last query failed, until the next one starts. Confined to the event loop. */
+    /** Nodes whose last query failed, until they answer or reconnect. Confined to the event loop. */
     private final Set<Endpoint> unanswered = new HashSet<>();
 
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -169,6 +169,7 @@ public final class CommandDiscovery implements TableWatcher {
         connection.send(new InternalCall(
                 InternalCall.encode("COMMAND"),
                 reply -> {
+                    unanswered.remove(Endpoint.of(node));
                     ByteBuf retained = reply.retain();
                     CompletableFuture<?> unused = CompletableFuture.runAsync(
                                     () -> parseCommands(node, retained), GlobalEventExecutor.INSTANCE)
@@ -199,7 +200,7 @@ public final class CommandDiscovery implements TableWatcher {
     }
 
     private void retry(Node node, int attempt) {
-        if (!loop.isClosed() && unanswered.remove(Endpoint.of(node)) && queried.contains(Endpoint.of(node))) {
+        if (!loop.isClosed() && unanswered.contains(Endpoint.of(node)) && queried.contains(Endpoint.of(node))) {
             query(node, attempt);
         }
     }

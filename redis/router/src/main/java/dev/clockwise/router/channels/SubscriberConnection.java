@@ -43,7 +43,6 @@ final class SubscriberConnection implements PushListener {
     /** Filters keyspace notifications. Null until this connection subscribes to a topic that can carry them. */
     private @Nullable NotificationFilter notifications;
 
-    private boolean receivedMessage;
     private boolean closed;
 
     SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node, boolean clusterMember) {
@@ -127,7 +126,7 @@ final class SubscriberConnection implements PushListener {
                         connection.node(),
                         topics.stream().filter(message::matchesDropped).toList());
             } else if (message != null && (notifications == null || !notifications.tryHandle(message, bytes))) {
-                receivedMessage = true;
+
                 hub.onMessage(this, message, bytes);
             }
         } finally {
@@ -156,10 +155,6 @@ final class SubscriberConnection implements PushListener {
                 }
             }
         }
-    }
-
-    boolean hasReceivedMessage() {
-        return receivedMessage;
     }
 
     /** Asks whether the server has executed a PUBLISH since it started. A missing answer counts as yes. */

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Multiplexes the Pub/Sub subscriptions of an event loop's clients over one connection per server. A client that needs
- * exact subscriber counts gets a dedicated child hub.
+ * Keeps Pub/Sub subscriptions on one connection per server. Each subscriber has a dedicated hub, so that the nodes count
+ * it. Their parent is the event loop's hub, which all clients use instead if subscriptions are shared.
  *
  * <p>A channel is assigned to a node in the same way as a key. Patterns and keyspace notification channels are
  * subscribed on every node. Each topic and each subscriber costs a few hundred bytes. Confined to one event loop.
@@ -280,6 +280,10 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Handles an incoming message. The caller retains ownership of the buffer. */
     void onMessage(SubscriberConnection from, PushMessage message, ByteBuf bytes) {
+        Topic pattern = message.type().equals(Topic.Kind.PATTERN.messageType()) ? topicOf(message) : null;
+        if (pattern != null) {
+            pattern.onMessageFrom(from);
+        }
         if ((!from.isClusterMember() || shouldDeliverBroadcast(from, message, bytes))
                 && (handover == null || !handover.tryHold(from, message, bytes))) {
             deliver(message, bytes);

@@ -3,6 +3,7 @@ package dev.clockwise.router.channels;
 import dev.clockwise.Node;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.error.ErrorReply;
+import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.MovingKeys;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.route.KeyOwners;
@@ -58,6 +59,9 @@ final class Topic {
 
         /** Whether the node will own the topic after the current move. */
         private boolean futureOwner;
+
+        /** Whether the node has sent a message for this pattern. */
+        private boolean hasMessages;
     }
 
     private static final int MAX_REDIRECTS = 100;
@@ -205,6 +209,13 @@ final class Topic {
         return connection.subscribe(this, subscription);
     }
 
+    void onMessageFrom(SubscriberConnection connection) {
+        NodeSubscription subscription = nodeSubscriptions.get(connection);
+        if (subscription != null) {
+            subscription.hasMessages = true;
+        }
+    }
+
     void onConfirmed(NodeSubscription subscription) {
         subscription.confirmed = true;
         redirectCount = 0;
@@ -261,14 +272,15 @@ final class Topic {
         if (!subscription.currentOwner) {
             return;
         }
-        if (!nodeLost || wasSource || !canContinueWithout(connection.node())) {
+        boolean isOutage = error instanceof RouterError own && own.isOutage();
+        if (!isOutage || wasSource || !canContinueWithout(connection.node())) {
             fail(error, nodeLost);
             return;
         }
         if (missingNodes == null) {
             missingNodes = new MissingNodes(hub.loop(), this::isClosed);
         }
-        missingNodes.add(connection.node(), () -> onNodeReturned(connection, error));
+        missingNodes.add(connection.node(), () -> onNodeReturned(connection.node(), subscription.hasMessages, error));
         completeIfReady();
     }
 
@@ -293,9 +305,9 @@ final class Topic {
      * channel that follows its hash tag could match, they are kept when the node shows that it had no messages at all,
      * because a needless disconnect can cost a Celery worker a job.
      */
-    private void onNodeReturned(SubscriberConnection lost, ErrorReply cause) {
+    private void onNodeReturned(Node node, boolean hadMessages, ErrorReply cause) {
         PatternScope scope = scope();
-        if (scope == null || (!scope.isCertain() && lost.hasReceivedMessage())) {
+        if (scope == null || hadMessages) {
             fail(cause, true);
             return;
         }
@@ -303,7 +315,7 @@ final class Topic {
         if (scope.isCertain()) {
             return;
         }
-        SubscriberConnection restored = hub.findConnection(lost.node());
+        SubscriberConnection restored = hub.findConnection(node);
         CompletableFuture<Boolean> mayHaveMissed =
                 restored == null ? CompletableFuture.completedFuture(true) : restored.mayHavePublished();
         CompletableFuture<?> unused = mayHaveMissed.thenAccept(missed -> {

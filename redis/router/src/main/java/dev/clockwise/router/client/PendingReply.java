@@ -4,6 +4,7 @@ import dev.clockwise.router.error.ErrorReply;
 import dev.clockwise.router.error.RouterError;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * A position in a client's reply queue. It is reserved when a request is read, which keeps replies in request order.
  */
 public final class PendingReply {
+
+    /**
+     * How long a command that {@link #closesOnOutage} waits for its node. Without a wait, clients would reconnect thousands
+     * of times per second.
+     */
+    public static final long OUTAGE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ClientSession session;
 

@@ -56,14 +56,14 @@ final class CommandExecutor {
         Request request = command.request();
         boolean ownershipTransferred = false;
         try {
-            if (command.isPop() && !admitPop(client, command)) {
+            if (command.isPop() && closeIfDraining(client, command)) {
                 return;
             }
             if (client.session().database() != 0 && needsDatabase(command.routingMode())) {
                 Databases.requireServed(
                         backend.planner().table(), client.session().database());
             }
-            client.outages().awaitNode(command, backend);
+            client.outages().requireReachable(command, backend);
             ownershipTransferred = backend.tryExecute(command);
             if (!ownershipTransferred) {
                 dispatcher.dispatch(client, command, backend);
@@ -75,6 +75,10 @@ final class CommandExecutor {
             enqueue(client, command);
             return;
         } catch (RefusedException refused) {
+            if (client.outages().tryWait(command, refused.error())) {
+                enqueue(client, command);
+                return;
+            }
             if (command.routingMode() == RoutingMode.TRANSACTION) { // a retried command may precede the open MULTI
                 client.transaction().markAborted();
             }
@@ -96,16 +100,13 @@ final class CommandExecutor {
         }
     }
 
-    /** Closes the connection instead if the router is shutting down, because the worker could not finish the job. */
-    private static boolean admitPop(RedisClient client, Command command) {
-        if (client.session().isDraining() && command.sequence() == client.lastCommandSequence()) {
+    /** Closes the connection in place of a pop if the router is shutting down, because the job could be lost. */
+    private static boolean closeIfDraining(RedisClient client, Command command) {
+        boolean closes = client.session().isDraining() && command.sequence() == client.lastCommandSequence();
+        if (closes) {
             client.session().closeBefore(command.pending());
-            return false;
         }
-        if (command.routingMode() != RoutingMode.BLOCKING) {
-            client.onPop();
-        }
-        return true;
+        return closes;
     }
 
     /** A transaction checks its databases itself, because a rejected EXEC must also end it. */

@@ -154,6 +154,9 @@ public final class RedisCommands {
         Command command = new Command(client, spec, routingMode, request, pending);
         if (command.isPop()) {
             clients.onPop();
+            if (routingMode != RoutingMode.BLOCKING) { // a blocking command records the time of its reply
+                client.onPop();
+            }
         }
         client.scripts().onCommand(command);
         client.outages().onCommand(command, backend.planner());

@@ -3,7 +3,6 @@ package dev.clockwise.router.command;
 import dev.clockwise.router.catalog.CommandDiscovery;
 import dev.clockwise.router.client.ClientSession;
 import dev.clockwise.router.client.PendingReply;
-import dev.clockwise.router.command.outage.OutageHandler;
 import dev.clockwise.router.command.session.RedisClient;
 import dev.clockwise.router.error.ErrorPrefix;
 import dev.clockwise.router.error.RouterError;
@@ -45,7 +44,7 @@ final class UnknownCommands {
         }
         waitedRequest = session.requests().count();
         CompletableFuture<Void> timeout = new CompletableFuture<>();
-        session.loop().schedule(OutageHandler.WAIT_NANOS, () -> timeout.complete(null));
+        session.loop().schedule(PendingReply.OUTAGE_WAIT_NANOS, () -> timeout.complete(null));
         session.suspendUntil(CompletableFuture.anyOf(discovery.firstAnswer(), timeout));
         return true;
     }
@@ -59,10 +58,12 @@ final class UnknownCommands {
         RouterError failure = discovery.failureOfAllNodes();
         if (failure != null) {
             pending.setClosesOnOutage(client.outages().expectsSingleServer());
-            return ErrorPrefix.NODEDOWN
+            RouterError error = ErrorPrefix.NODEDOWN
                     .error("no node has listed its commands yet")
-                    .withDetail(failure.problem().text(), "")
                     .withOutage(failure.isOutage());
+            return client.session().requests().isLoggedIn()
+                    ? error.withDetail(failure.problem().text(), "")
+                    : error;
         }
         return RouterError.asInRedis(discovery.table().unknownCommandError(request))
                 .redactedAs("unknown command or subcommand …");

@@ -327,7 +327,7 @@ final class CallQueue implements PendingCalls.Listener {
         Call call = calls.peekSent();
         if (call == null) {
             frame.release();
-            from.fail(DisconnectReason.ofUnexpectedReply("the server sent an unexpected reply"));
+            from.fail(DisconnectReason.ofUnusable("the server sent an unexpected reply"));
             return;
         }
         ByteBuf reply = call.repliesBeforeResult() == 0 ? frame : transactions().onReply(call, frame);

@@ -74,7 +74,7 @@ final class ConnectionKiller {
             return sendAndGetError(control, "CLIENT", "TRACKING", "ON", "REDIRECT", Long.toString(id.id()))
                     .<@Nullable DisconnectReason>thenApply(error -> error.contains("does not exist")
                             ? null
-                            : DisconnectReason.ofUnexpectedReply("old connection " + id.id()
+                            : DisconnectReason.ofUnusable("old connection " + id.id()
                                     + " may still deliver a delayed write, and CLIENT KILL failed with "
                                     + ServerText.sanitize(killError) + "; allow +client|kill"));
         });

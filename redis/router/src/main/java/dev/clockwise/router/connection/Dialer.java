@@ -144,7 +144,7 @@ public final class Dialer {
                                 String problem = NodeLink.describe(error.getCause());
                                 link.fail(
                                         error.getCause() instanceof PrimaryTracker.RejectedException
-                                                ? DisconnectReason.ofUnexpectedReply(problem)
+                                                ? DisconnectReason.ofUnusable(problem)
                                                 : DisconnectReason.of(problem));
                             } else {
                                 connect(address.withServer(primary.host(), primary.port()), link, forClient);
@@ -174,7 +174,7 @@ public final class Dialer {
 
     private void open(NodeAddress address, NodeLink link, ChannelHandler handler, boolean forClient) {
         if (forClient && !environment.descriptors().tryAcquireForConnection()) {
-            link.fail(DisconnectReason.of(DescriptorBudget.EXHAUSTED_MESSAGE));
+            link.fail(DisconnectReason.ofUnusable(DescriptorBudget.EXHAUSTED_MESSAGE));
             return;
         }
         long startNanos = LoopClock.nanoTime(loop);

@@ -216,7 +216,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 onFrame(frame);
             }
         } catch (ProtocolException e) {
-            fail(DisconnectReason.ofUnexpectedReply("the server violated the protocol: " + e.getMessage()));
+            fail(DisconnectReason.ofUnusable("the server violated the protocol: " + e.getMessage()));
         }
         if (partial != null && !closed) {
             partial.consume(unread);
@@ -380,7 +380,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
                 LOG.error("unexpected router error on a node connection", error);
             }
             fail(new DisconnectReason(
-                    error instanceof IOException ? DisconnectReason.Kind.CLOSED_BY_PEER : DisconnectReason.Kind.OTHER,
+                    error instanceof IOException
+                            ? DisconnectReason.Kind.CLOSED_BY_PEER
+                            : DisconnectReason.Kind.UNUSABLE,
                     describe(error)));
         }
         return null;

@@ -100,7 +100,7 @@ final class TransactionGuard {
         calls.takeWaiting(Call::belongsToTransaction)
                 .forEach(call -> call.complete(error.discardingTransaction().encode(), channel.lastReadNanos()));
         if (multiError == null && discardError != null) {
-            channel.fail(DisconnectReason.ofUnexpectedReply("the server " + rejected(command, cause)));
+            channel.fail(DisconnectReason.ofUnusable("the server " + rejected(command, cause)));
         }
     }
 
@@ -115,7 +115,7 @@ final class TransactionGuard {
                 : null;
         int index = replyCount++;
         if (index == 0 && error != null) {
-            channel.fail(DisconnectReason.ofUnexpectedReply("the server " + rejected("MULTI", error)
+            channel.fail(DisconnectReason.ofUnusable("the server " + rejected("MULTI", error)
                     + ", and may execute the commands of a transaction individually: allow MULTI on that node"));
         } else if (index < transaction.repliesBeforeResult()) {
             transaction.recordQueueReply(index, reply);
@@ -123,7 +123,7 @@ final class TransactionGuard {
         } else if (endsTransaction(error) || RouterError.isTooLarge(reply)) {
             return toResult(reply, error);
         } else {
-            channel.fail(DisconnectReason.ofUnexpectedReply("the server " + rejected("EXEC", error)));
+            channel.fail(DisconnectReason.ofUnusable("the server " + rejected("EXEC", error)));
         }
         reply.release();
         return null;

@@ -41,8 +41,8 @@ public record DisconnectReason(
         CLOSED_BY_PEER,
         /** The server is running, but sent an error reply or has the wrong role, credentials or certificate. */
         REFUSED,
-        /** The server sent a malformed reply, or an error that makes the channel unusable. */
-        UNEXPECTED_REPLY,
+        /** The server may be healthy, but the router cannot use the channel, for example after a malformed reply. */
+        UNUSABLE,
         /** The server has seen a newer topology than this process. */
         FENCED,
         /** The server has seen a newer topology than the store. */
@@ -51,6 +51,7 @@ public record DisconnectReason(
         STORE_UNREADABLE,
         DATA_LOST,
         WRONG_SERVER,
+        /** Any other reason why the server cannot be reached, or is no longer the node's. */
         OTHER
     }
 
@@ -62,8 +63,8 @@ public record DisconnectReason(
         return new DisconnectReason(Kind.OTHER, text);
     }
 
-    public static DisconnectReason ofUnexpectedReply(String text) {
-        return new DisconnectReason(Kind.UNEXPECTED_REPLY, text);
+    public static DisconnectReason ofUnusable(String text) {
+        return new DisconnectReason(Kind.UNUSABLE, text);
     }
 
     /**
@@ -74,7 +75,7 @@ public record DisconnectReason(
         return switch (kind) {
             case TIMEOUT, NOT_LISTENING, CLOSED_BY_PEER, DATA_LOST, WRONG_SERVER, OTHER -> true;
             case REFUSED -> equals(REPLICA) || text.contains("LOADING ");
-            case BUSY, UNEXPECTED_REPLY, FENCED, STORE_BEHIND, STORE_UNREADABLE -> false;
+            case BUSY, UNUSABLE, FENCED, STORE_BEHIND, STORE_UNREADABLE -> false;
         };
     }
 

@@ -215,7 +215,7 @@ final class ReroutedWrites {
         if (flush && !fleet.identities().isTrusted(connection)) {
             // The connection predates the overflow. The next handshake rejects the server, and reports why.
             String reason = "the server must be verified before it is flushed";
-            connection.drop(DisconnectReason.of(reason));
+            connection.drop(DisconnectReason.ofUnusable(reason));
             return CompletableFuture.failedFuture(new IllegalStateException(reason));
         }
         CompletableFuture<?> deleted = flush

@@ -227,4 +227,18 @@ class ClusterFailoverTest {
                 ask(primary, "ROLE").contains("slave") && client.call("GET b").startsWith("$"));
         assertThat(client.call("INCR b")).isEqualTo(":2\r\n");
     }
+
+    @Test
+    void blockedClientIsClosedInsteadOfGettingClusterDown() throws Exception {
+        TestRouter router = fleet.newClusterRouter(cluster.name()).start();
+        TestClient worker = router.openClient();
+        worker.send("BLPOP", "{b}jobs", "0");
+        until(() -> number(primary, "INFO clients", "blocked_clients:") == 1);
+
+        assertThat(ask(primary, "CLUSTER DELSLOTS 0")).contains("OK"); // all slots must be covered
+        until(() -> ask(primary, "CLUSTER INFO").contains("cluster_state:fail"));
+
+        assertThat(worker.isClosed()).isTrue();
+        assertThat(router.openClient().call("GET b")).startsWith("-CLUSTERDOWN");
+    }
 }

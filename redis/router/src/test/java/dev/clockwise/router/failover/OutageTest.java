@@ -220,6 +220,34 @@ class OutageTest extends GatedRouterTestBase {
     }
 
     @Test
+    void scanOfAllNodesIsAnErrorIfALaterCommandWasSent() throws Exception {
+        start(2, true);
+        GatedClient client = socketClient();
+        network.suspend(fleet.server("b").port());
+        client.send("KEYS job:*;INCR jobs;");
+        network.roundTrip();
+
+        disconnect("b");
+
+        assertThat(client.replies()).map(reply -> reply.split(" ", 2)[0]).containsExactly("-NODEDOWN", ":1");
+        assertThat(client.isConnected()).isTrue();
+    }
+
+    @Test
+    void blockingCommandWaitsIfOnlyNewConnectionsFail() throws Exception {
+        start(1, false);
+        network.failConnects(0, fleet.server("a").port(), new ConnectException("Connection refused"));
+        GatedClient client = socketClient();
+
+        client.send("BLPOP queue 0;");
+
+        network.idle(Duration.ofMillis(1900));
+        assertThat(client.isConnected()).isTrue();
+        network.idleUntil(() -> !client.isConnected());
+        assertThat(client.received()).isEmpty();
+    }
+
+    @Test
     void timeoutKeepsItsErrorReply() throws Exception {
         startRouter(startServers(1), FleetOptions.of(NodeOptions.of("gated")), null);
         network.suspend(fleet.server("a").port());

@@ -69,7 +69,8 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
     /** Sends a call whose keys are in one slot, or one node's part of a broadcast command. */
     void send(RoutePlanner planner, Command command, Node node, Call call) {
-        if (isOrderedWithAllKeys(command.spec()) && !redirects.failoverWait().isZero()) {
+        if (isOrderedWithAllKeys(command.spec())
+                && (!redirects.failoverWait().isZero() || command.pending().closesOnOutage())) {
             client.session().suspendUntilReplied(); // a later command could otherwise overtake a retry of this one
         }
         send(new SlotCall(planner, command, call, ++lastSequence, node, null, false));
@@ -151,7 +152,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                 finish(reply);
             } else {
                 reply.release();
-                if (!tryPark(redirects.nextState(state, redirect, node))) {
+                if (!tryPark(redirects.nextState(command, state, redirect, node))) {
                     giveUp(redirect);
                 }
             }
@@ -162,7 +163,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         protected void onFailure(Failure failure) {
             inFlight--;
             Redirect redirect = Redirect.fromFailure(failure, isReadOnly());
-            if (redirect == null || !tryPark(redirects.nextState(state, redirect, node))) {
+            if (redirect == null || !tryPark(redirects.nextState(command, state, redirect, node))) {
                 if (failure.kind() == Failure.Kind.UNKNOWN) {
                     markEarlierCallsOvertaken();
                 }
@@ -273,7 +274,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         void giveUp(Redirect redirect) {
-            ErrorReply error = redirect.clientError();
+            ErrorReply error = redirect.clientError(command);
             finish((isTransaction() ? error.discardingTransaction() : error).encode());
         }
 

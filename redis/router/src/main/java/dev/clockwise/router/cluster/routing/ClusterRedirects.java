@@ -5,6 +5,7 @@ import dev.clockwise.router.backend.ClientContext;
 import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.RedirectPolicy;
+import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.InternalCall;
 import dev.clockwise.router.connection.NodeConnection;
@@ -61,13 +62,19 @@ final class ClusterRedirects implements RedirectPolicy {
         return Objects.requireNonNullElse(loop.adoptedTable().cluster(), initialCluster);
     }
 
-    /** Returns the state after one more redirect, or null if the call has timed out. */
+    /** Returns the state after one more redirect of a command, or null if it has timed out. */
     @Nullable
-    RedirectState nextState(@Nullable RedirectState previous, Redirect redirect, Node from) {
+    RedirectState nextState(Command command, @Nullable RedirectState previous, Redirect redirect, Node from) {
+        boolean waitsBeforeClosing = redirect.isOutage() && command.pending().closesOnOutage();
+        return nextState(previous, redirect, from, waitsBeforeClosing ? PendingReply.OUTAGE_WAIT_NANOS : 0);
+    }
+
+    private @Nullable RedirectState nextState(
+            @Nullable RedirectState previous, Redirect redirect, Node from, long minWaitNanos) {
         Node target = reportAndResolveTarget(redirect, from);
         long nowNanos = loop.nanoTime();
         long sinceNanos = previous == null ? nowNanos : previous.sinceNanos();
-        long failoverNanos = cluster().failoverWait().toNanos();
+        long failoverNanos = Math.max(minWaitNanos, cluster().failoverWait().toNanos());
         long timeoutNanos = redirect.kind() == Redirect.Kind.DOWN
                 ? Math.max(failoverNanos, redirect.isSlotUnserved() ? TOPOLOGY_REFRESH_NANOS : 0)
                 : failoverNanos + loop.options().nodes().replyTimeout().toNanos();
@@ -118,7 +125,7 @@ final class ClusterRedirects implements RedirectPolicy {
     public boolean scheduleRetry(Command command, Redirect redirect, Node from, long blockedNanos, Runnable retry) {
         RedirectHistory history = historyOf(command.client());
         history.commandState =
-                nextState(blockedNanos > RESET_AFTER_BLOCKED_NANOS ? null : stateOf(command), redirect, from);
+                nextState(command, blockedNanos > RESET_AFTER_BLOCKED_NANOS ? null : stateOf(command), redirect, from);
         history.commandSequence = command.sequence();
         return schedule(history.commandState, retry);
     }
@@ -129,7 +136,7 @@ final class ClusterRedirects implements RedirectPolicy {
         boolean consecutive = redirect.kind() == Redirect.Kind.DOWN
                 && loop.nanoTime() - history.watchRedirectedAtNanos < MAX_RETRY_GAP_NANOS;
         history.watchRedirectedAtNanos = loop.nanoTime();
-        history.watchState = nextState(consecutive ? history.watchState : null, redirect, from);
+        history.watchState = nextState(consecutive ? history.watchState : null, redirect, from, 0);
         return schedule(history.watchState, reply);
     }
 

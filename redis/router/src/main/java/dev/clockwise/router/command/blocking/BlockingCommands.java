@@ -8,6 +8,7 @@ import dev.clockwise.router.backend.DedicatedConnection;
 import dev.clockwise.router.backend.Redirect;
 import dev.clockwise.router.backend.RedirectPolicy;
 import dev.clockwise.router.client.ClientSession;
+import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.client.RelayedCall;
 import dev.clockwise.router.connection.Failure;
 import dev.clockwise.router.connection.RedisProtocol;
@@ -40,6 +41,9 @@ import java.util.concurrent.TimeUnit;
  */
 public final class BlockingCommands {
     private static final Backoff UNBLOCK_BACKOFF = Backoff.ofMillis(1, 50);
+
+    /** Applies if the node's shared connection has not failed, for example because the server is at {@code maxclients}. */
+    private static final long CONNECT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final FleetLoop loop;
 
@@ -222,7 +226,7 @@ public final class BlockingCommands {
             } else if (redirect != null) {
                 reply.release();
                 if (!scheduleRetry(redirect, loop.nanoTime() - sentAtNanos)) {
-                    command.pending().completeWithError(redirect.clientError());
+                    command.pending().completeWithError(redirect.clientError(command));
                 }
             } else {
                 boolean popped = !RedisProtocol.isNil(reply) && !RedisProtocol.isError(reply);
@@ -255,10 +259,20 @@ public final class BlockingCommands {
             loop.eventLoop().execute(() -> {
                 if (!loop.isClosed() && loop.table().generation() != generation) {
                     resend();
+                } else if (mayRetryConnect(failure)) {
+                    loop.schedule(CONNECT_RETRY_NANOS, this::resend);
                 } else {
                     super.onFailure(failure);
                 }
             });
+        }
+
+        private boolean mayRetryConnect(Failure failure) {
+            return failure.kind() == Failure.Kind.DOWN
+                    && failure.error().isOutage()
+                    && command.pending().closesOnOutage()
+                    && !redirects.mayRetry()
+                    && command.countFailedConnect() <= PendingReply.OUTAGE_WAIT_NANOS / CONNECT_RETRY_NANOS;
         }
     }
 }

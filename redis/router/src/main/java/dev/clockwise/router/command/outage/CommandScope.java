@@ -110,6 +110,7 @@ record CommandScope(Kind kind, List<byte[]> names) {
         if (route instanceof Route.To to) {
             return loop.outageOf(to.node());
         }
-        return route instanceof Route.Refused refused && refused.error().isOutage() ? refused.error() : null;
+        Route.Refused refused = route instanceof Route.Held held ? held.onTimeout() : (Route.Refused) route;
+        return refused != null && refused.error().isOutage() ? refused.error() : null;
     }
 }

@@ -9,8 +9,6 @@ import dev.clockwise.router.client.PendingReply;
 import dev.clockwise.router.command.transaction.Transaction;
 import dev.clockwise.router.error.RouterError;
 import dev.clockwise.router.fleet.FleetLoop;
-import dev.clockwise.router.fleet.ReadPolicy;
-import dev.clockwise.router.route.HeldException;
 import dev.clockwise.router.route.KeyPolicy;
 import dev.clockwise.router.route.NodeUsage;
 import dev.clockwise.router.route.RefusedException;
@@ -21,7 +19,6 @@ import dev.clockwise.wire.command.CommandTable;
 import dev.clockwise.wire.command.RoutingMode;
 import dev.clockwise.wire.resp.Request;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,32 +33,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutageHandler {
 
-    /** How long a command waits for its node. Without a wait, clients would reconnect thousands of times per second. */
-    public static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final ClientContext client;
     private final ClientSession session;
     private final Transaction transaction;
     private final Supplier<CommandTable> commands;
     private final NodeUsage usage = new NodeUsage();
 
-    /** The wait of the command that was last held during an outage, until it is sent or fails. */
-    private @Nullable Wait wait;
+    /** The last command if it can run on any of several nodes, or needs all of them. */
+    private @Nullable PendingReply lastFleetWide;
 
-    private static final class Wait {
-        final Command command;
-        final long deadlineNanos;
+    /** The command that is held for an unreachable node, until it is sent or fails. */
+    private @Nullable Command waiting;
 
-        /** The number of buffered request bytes whose keys have been recorded. */
-        int inspectedBytes;
+    private long deadlineNanos;
 
-        boolean timerScheduled;
-
-        Wait(Command command, long deadlineNanos) {
-            this.command = command;
-            this.deadlineNanos = deadlineNanos;
-        }
-    }
+    /** The number of buffered request bytes behind the {@link #waiting} command whose keys have been recorded. */
+    private int inspectedBytes;
 
     public OutageHandler(ClientContext client, Transaction transaction, Supplier<CommandTable> commands) {
         this.client = client;
@@ -94,6 +81,10 @@ public final class OutageHandler {
         Placement placement = planner.table().placement();
         Request request = command.request();
         int argument = command.spec().singleKeyIndex();
+        if (lastFleetWide != null) {
+            lastFleetWide.setClosesOnOutage(false); // this command may go to another node than the one that fails it
+            lastFleetWide = null;
+        }
         boolean together;
         if (argument > 0) { // the fast path, which does not allocate
             together = usage.record(placement, planner.keys().peek(request, argument), request.length(argument));
@@ -106,6 +97,9 @@ public final class OutageHandler {
                 session.keepOpenOnOutage();
                 together &= !scope.names().isEmpty();
             }
+            if (scope.kind() == CommandScope.Kind.ALL_NODES || scope.kind() == CommandScope.Kind.ANY_NODE) {
+                lastFleetWide = command.pending();
+            }
         }
         if (usage.hasUsedSeveralNodes()) {
             session.keepOpenOnOutage();
@@ -113,49 +107,39 @@ public final class OutageHandler {
         return together && !usage.hasUsedSeveralNodes();
     }
 
-    /**
-     * Called before each attempt of a command.
-     *
-     * @throws HeldException if the command must wait for its node
-     * @throws RefusedException if it has waited long enough
-     */
-    public void awaitNode(Command command, Backend backend) {
-        FleetLoop loop = session.loop();
-        if (!command.pending().closesOnOutage() || !loop.mayHaveOutage() || waitsInBackend(command, backend)) {
+    /** Throws {@link RefusedException} before an attempt that an outage would fail, so that the command can still wait. */
+    public void requireReachable(Command command, Backend backend) {
+        if (!command.pending().closesOnOutage() || !session.loop().mayHaveOutage()) {
             return;
         }
         RoutePlanner planner = backend.planner();
-        Wait current = wait;
-        if (current == null || current.command != command) {
-            current = new Wait(command, loop.nanoTime() + WAIT_NANOS);
-        }
-        wait = current; // also covers a hold for a failover, which the key policy makes
-        RouterError outage = CommandScope.of(planner, command.spec(), command.request(), transaction.keys())
-                .findOutage(planner, loop, useOf(command, planner));
-        if (outage == null || (!hasOwnNodeConnection(command) && isFollowedByOtherNodes(current, planner))) {
-            return;
-        }
-        long remainingNanos = current.deadlineNanos - loop.nanoTime();
-        // A client that has given up may send the command again, so this copy must not run later.
-        if (remainingNanos <= 0 || session.isClosing() || session.isInputClosed()) {
+        CommandScope scope = CommandScope.of(planner, command.spec(), command.request(), transaction.keys());
+        // A backend that follows redirects also waits for a failover, and can read from replicas meanwhile.
+        boolean waitsInBackend = backend.redirects().mayRetry()
+                && command.routingMode() != RoutingMode.SUBSCRIBE
+                && scope.kind() != CommandScope.Kind.ANY_NODE;
+        RouterError outage = waitsInBackend ? null : scope.findOutage(planner, session.loop(), useOf(command, planner));
+        if (outage != null && !isFollowedByOtherNodes(command, planner)) {
             throw new RefusedException(outage);
         }
-        if (!current.timerScheduled) {
-            current.timerScheduled = true;
-            loop.schedule(remainingNanos, client::resume);
-        }
-        throw new HeldException();
     }
 
-    /** A cluster can have its own wait for a failover, and its replicas can serve reads without their primary. */
-    private static boolean waitsInBackend(Command command, Backend backend) {
-        if (!backend.redirects().mayRetry() || command.routingMode() == RoutingMode.SUBSCRIBE) {
+    /** Returns whether a refused command must be held instead. If so, the client is resumed when the wait ends. */
+    public boolean tryWait(Command command, RouterError error) {
+        // A client that has given up may send the command again, so this copy must not run later.
+        if (!error.isOutage()
+                || !command.pending().closesOnOutage()
+                || session.isClosing()
+                || session.isInputClosed()) {
             return false;
         }
-        return !backend.redirects().failoverWait().isZero()
-                || (command.routingMode() != RoutingMode.BLOCKING
-                        && command.spec().kind() == CommandKind.READ
-                        && command.session().loop().options().readPolicy().from() != ReadPolicy.From.PRIMARY);
+        FleetLoop loop = session.loop();
+        if (waiting != command) {
+            waiting = command;
+            deadlineNanos = loop.nanoTime() + PendingReply.OUTAGE_WAIT_NANOS;
+            loop.schedule(PendingReply.OUTAGE_WAIT_NANOS, client::resume);
+        }
+        return loop.nanoTime() - deadlineNanos < 0;
     }
 
     private static KeyPolicy.Use useOf(Command command, RoutePlanner planner) {
@@ -169,8 +153,11 @@ public final class OutageHandler {
     }
 
     /** Looks at the requests behind a held command, because a new connection has not shown yet that it is shared. */
-    private boolean isFollowedByOtherNodes(Wait current, RoutePlanner planner) {
-        current.inspectedBytes = session.requests().peek(current.inspectedBytes, request -> {
+    private boolean isFollowedByOtherNodes(Command command, RoutePlanner planner) {
+        if (hasOwnNodeConnection(command) || planner.table().active().size() == 1) {
+            return false;
+        }
+        inspectedBytes = session.requests().peek(waiting == command ? inspectedBytes : 0, request -> {
             CommandSpec spec = commands.get().find(request);
             if (spec != null
                     && spec.routingMode() != RoutingMode.SUBSCRIBE
@@ -180,21 +167,19 @@ public final class OutageHandler {
                         CommandScope.of(planner, spec, request, List.of()).names());
             }
         });
-        boolean severalNodes =
-                usage.hasUsedSeveralNodes() && planner.table().active().size() > 1;
-        if (severalNodes) {
+        if (usage.hasUsedSeveralNodes()) {
             session.keepOpenOnOutage();
         }
-        return severalNodes;
+        return usage.hasUsedSeveralNodes();
     }
 
     /** Called when an attempt of a command was not held. */
     public void onAttemptEnded() {
-        wait = null;
+        waiting = null;
     }
 
     /** Returns whether a command is held during an outage. */
     public boolean isWaiting() {
-        return wait != null && !wait.command.pending().isDropped();
+        return waiting != null && !waiting.pending().isDropped();
     }
 }

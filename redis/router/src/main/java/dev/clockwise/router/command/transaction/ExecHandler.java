@@ -125,7 +125,7 @@ final class ExecHandler {
         if (redirect != null) {
             reply.release();
             if (!scheduleRetry(redirect)) {
-                completeWithError(redirect.clientError().discardingTransaction());
+                completeWithError(redirect.clientError(command).discardingTransaction());
             }
             return;
         }

@@ -104,7 +104,8 @@ public final class ReplicaPlanner extends RoutePlanner {
         if (nodes.isEmpty() || membership.isBehind()) {
             throw new RefusedException(ErrorPrefix.TRYAGAIN
                     .error("this router has no in-sync node: the command was not executed")
-                    .withRemedy("see the router's log"));
+                    .withRemedy("see the router's log")
+                    .withOutage(!membership.isBehind()));
         }
         return nodes;
     }
@@ -114,7 +115,8 @@ public final class ReplicaPlanner extends RoutePlanner {
         if (membership.mayLackCopies()) {
             throw new RefusedException(ErrorPrefix.TRYAGAIN
                     .error("some keys may have no in-sync copy, and this command needs all keys: it was not executed")
-                    .withRemedy("see clockwise topology show"));
+                    .withRemedy("see clockwise topology show")
+                    .withOutage(true));
         }
         requireNotIsolated();
         return allNodes();

@@ -70,9 +70,10 @@ public final class ReplicaPolicy implements KeyPolicy {
         ReplicaSet replicaSet = ReplicaSet.threadLocal().load(membership, key);
         Holder primary = replicaSet.primary();
         if (primary == null) {
-            RouterError error = noInSyncCopyError(membership, replicaSet);
             return new Route.Refused(
-                    HealthCause.NO_IN_SYNC_COPY, Node.NONE, error.withOutage(error.prefix() == ErrorPrefix.NODEDOWN));
+                    HealthCause.NO_IN_SYNC_COPY,
+                    Node.NONE,
+                    noInSyncCopyError(membership, replicaSet).withOutage(true));
         }
         Route route = use == Use.READ
                 ? routeRead(membership, replicaSet, primary)
