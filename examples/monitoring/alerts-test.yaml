@@ -78,6 +78,20 @@ tests:
               description: "At least one router cannot reach it. See /ready on that router for the cause. Start the node, or replace it."
   - interval: 1m
     input_series:
+      - { series: 'clockwise_health_problems{cluster="cache",cause="data-lost"}', values: 0x9 1x59 0x9 }
+    alert_rule_test:
+      - { alertname: ClockwiseDataLost, eval_time: 9m, exp_alerts: [] }
+      - alertname: ClockwiseDataLost
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: cache }
+            exp_annotations:
+              summary: "A server of cache has lost its data within the last hour."
+              description: "Run clockwise status for the node, and see docs/guides/failures.md#a-server-has-lost-its-data."
+      - { alertname: ClockwiseDegraded, eval_time: 20m, exp_alerts: [] }
+      - { alertname: ClockwiseDataLost, eval_time: 71m, exp_alerts: [] }
+  - interval: 1m
+    input_series:
       - { series: 'clockwise_node_sync_state{cluster="cache",node="a",state="in-sync"}', values: 1x9 stale }
       - { series: 'clockwise_node_sync_state{cluster="cache",node="a",state="out-of-sync"}', values: _x10 1x9 }
     alert_rule_test:

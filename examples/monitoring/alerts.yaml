@@ -32,7 +32,7 @@ groups:
           summary: "Writes fail for {{ $value | humanizePercentage }} of the keys of {{ $labels.cluster }}."
           description: "Run clockwise status for the cause and the next step."
       - alert: ClockwiseDegraded
-        expr: max by (cluster, cause) (clockwise_health_problems) > 0
+        expr: max by (cluster, cause) (clockwise_health_problems{cause!="data-lost"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -47,6 +47,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} of {{ $labels.cluster }} is down. It owns {{ $value | humanizePercentage }} of the keys."
           description: "At least one router cannot reach it. See /ready on that router for the cause. Start the node, or replace it."
+      - alert: ClockwiseDataLost
+        expr: max by (cluster) (clockwise_health_problems{cause="data-lost"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A server of {{ $labels.cluster }} has lost its data within the last hour."
+          description: "Run clockwise status for the node, and see docs/guides/failures.md#a-server-has-lost-its-data."
       - alert: ClockwiseReplicaOutOfSync
         expr: max by (cluster, node) (clockwise_node_sync_state{state!="in-sync"}) == 1
         for: 5m

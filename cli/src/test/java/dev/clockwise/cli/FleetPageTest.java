@@ -340,6 +340,10 @@ class FleetPageTest extends InBrowser {
 
         fleet.restart(id);
         browser.await("!document.querySelector('.change').textContent.includes('--apply')");
+        await(".state.warning h1", id + " has lost its data.");
+        assertThat(text(".why"))
+                .contains(address, "empty after a restart", "60 minutes", "#a-server-has-lost-its-data");
+        checkWidthsAndThemes("lost");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.local.LocalCluster;
+import dev.clockwise.router.fence.ReservedKeys;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
@@ -85,6 +86,17 @@ class StatusCommandTest {
                 .startsWith("HEALTHY: All is well.")
                 .contains("100.0 % readable, 100.0 % writable", "routers: clockwise-" + up.pid())
                 .containsPattern("\na +up +east +[0-9.]+ % +3 +[0-9.]+ .iB of 64"));
+
+        TestClient direct = fleet.add(a.connect());
+        await().until(() -> direct.call("EXISTS " + ReservedKeys.REPLICATION).equals(":1\r\n"));
+        direct.call("CONFIG RESETSTAT");
+        await("the router reads its mark")
+                .until(() -> direct.call("INFO commandstats").contains("cmdstat_hgetall"));
+        direct.call("FLUSHALL");
+        await().untilAsserted(() -> assertThat(CommandRun.expecting(1, "status").text())
+                .startsWith("DEGRADED: a has lost its data.")
+                .contains("100.0 % readable, 100.0 % writable", "failures.md#a-server-has-lost-its-data"));
+        awaitLine(up, "has lost its data: the server was flushed directly");
 
         b.close();
         await().untilAsserted(() -> assertThat(CommandRun.expecting(1, "status").text())

@@ -42,7 +42,8 @@ class StoreOutageStatusTest {
         ensemble.kill(0);
         for (String id : List.of("a", "b")) {
             fleet.kill(id);
-            fleet.restart(id);
+            // Routers do not report the lost data of a server that may evict any key.
+            fleet.restart(id, "--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru");
         }
 
         String title = "2 nodes are waiting for the topology store. 100.0 % of keys fail.";

@@ -101,6 +101,18 @@ abstract class Backend {
                                         && (other.hasLostDiskSince(start) || other.wasForeignSince(start))));
     }
 
+    /** Returns whether a router may report that a node has lost its data. Such a report outlasts its episode. */
+    final boolean mayReportLoss(Node node) {
+        return serversOf(node).stream()
+                .anyMatch(
+                        server -> server.hasLostDiskSince(Instant.EPOCH) || mayHaveBeenReplaced(server, Instant.EPOCH));
+    }
+
+    /** Returns whether the routers that have been running since the given time must report a loss of the node's data. */
+    boolean mustReportLoss(Node node, Instant start) {
+        return false;
+    }
+
     /** Returns how old a value that a read returns may be. Zero means that reads are linearizable. */
     Duration maxStaleness() {
         return Duration.ZERO;

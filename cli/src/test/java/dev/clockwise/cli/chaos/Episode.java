@@ -2,6 +2,7 @@ package dev.clockwise.cli.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.Node;
 import dev.clockwise.cli.trial.DurabilityWorkload;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.HistoryEntry;
@@ -83,6 +84,7 @@ final class Episode {
         List<HistoryEntry> history = source.history(initialRevision.version(), Long.MAX_VALUE);
         Backend.Guarantees guarantees = testbed.backend.guaranteesSince(
                 start, history.stream().map(HistoryEntry::revision).toList());
+        checkLossReports();
         appends.readAll(router);
         testbed.checkForSecrets("an error reply", String.join("\n", appends.failures()));
         history.forEach(entry -> testbed.checkForSecrets("version " + entry.version(), entry.command()));
@@ -98,6 +100,20 @@ final class Episode {
             violations.add("the durability check failed: " + e.getMessage());
         }
         return appends + ", " + (history.size() - 1) + " versions" + (mayLoseWrites ? ", some loss permitted" : "");
+    }
+
+    /** A loss goes unnoticed if a mover, or a router that has never seen the server, is the first to mark it again. */
+    private void checkLossReports() throws Exception {
+        if (testbed.mover.hasStartedSince(start)
+                || testbed.routers.stream().anyMatch(router -> router.hasStartedSince(start))) {
+            return;
+        }
+        for (Node node : source.current().topology().nodes()) {
+            for (Machine router : testbed.backend.mustReportLoss(node, start) ? testbed.routers : List.<Machine>of()) {
+                retry(HEALTH_TIMEOUT, () -> health.findUnreportedLoss(router, node))
+                        .ifPresent(violations::add);
+            }
+        }
     }
 
     private int databases() {

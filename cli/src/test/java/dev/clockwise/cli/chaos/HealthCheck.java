@@ -1,5 +1,6 @@
 package dev.clockwise.cli.chaos;
 
+import dev.clockwise.Node;
 import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
@@ -47,6 +48,13 @@ final class HealthCheck {
         }
     }
 
+    /** Returns a finding unless the router reports that the node has lost its data. */
+    Optional<String> findUnreportedLoss(Machine router, Node node) throws IOException {
+        return fetchHealth(router).path("problems").valueStream().anyMatch(problem -> isLossOf(node, problem))
+                ? Optional.empty()
+                : Optional.of(router + " does not report that " + node.id() + " has lost its data");
+    }
+
     /** Returns how many probes a router fails that should serve every key. */
     Optional<String> findRefusal(Machine router) throws IOException {
         double served = Math.min(probe(router, READ), probe(router, WRITE));
@@ -76,15 +84,33 @@ final class HealthCheck {
         return (reported == 0 || reported == 1) ? counted == reported : Math.abs(reported - counted) <= TOLERANCE;
     }
 
-    private Report fetchReport(Machine router) throws IOException {
-        JsonNode health = JsonMapper.shared()
+    private JsonNode fetchHealth(Machine router) throws IOException {
+        return JsonMapper.shared()
                 .readTree(testbed.queryAdmin(router, "/ready").body())
                 .at("/health/0");
+    }
+
+    private static boolean isLossOf(Node node, JsonNode problem) {
+        return problem.path("cause").asString().equals("data-lost")
+                && problem.path("node").asString().equals(node.id());
+    }
+
+    private boolean isTrueLoss(JsonNode problem) {
+        return testbed.source().current().topology().nodes().stream()
+                .anyMatch(node -> isLossOf(node, problem) && testbed.backend.mayReportLoss(node));
+    }
+
+    /** A router counts as healthy if it reports nothing but losses that did happen. */
+    private Report fetchReport(Machine router) throws IOException {
+        JsonNode health = fetchHealth(router);
+        JsonNode problems = health.path("problems");
         return new Report(
-                health.path("state").asString(),
+                !problems.isEmpty() && problems.valueStream().allMatch(this::isTrueLoss)
+                        ? "healthy"
+                        : health.path("state").asString(),
                 health.path("readableShare").asDouble(),
                 health.path("writableShare").asDouble(),
-                health.path("problems").toString(),
+                problems.toString(),
                 testbed.queryAdmin(router, "/readyz").status() == 200);
     }
 

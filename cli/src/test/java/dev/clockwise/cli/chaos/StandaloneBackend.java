@@ -23,6 +23,14 @@ final class StandaloneBackend extends Backend {
     }
 
     @Override
+    boolean mustReportLoss(Node node, Instant start) {
+        return serversOf(node).stream()
+                .anyMatch(server -> server.hasLostDiskSince(start)
+                        && !server.hasMovedSince(start)
+                        && !server.wasForeignSince(start));
+    }
+
+    @Override
     Guarantees guaranteesSince(Instant start, List<Revision> revisions) {
         return unreplicatedGuarantees(start, revisions, false);
     }

@@ -2,8 +2,8 @@ package dev.clockwise.mover.move;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
-import dev.clockwise.mover.server.EvictionScope;
 import dev.clockwise.topology.text.Formatting;
+import dev.clockwise.wire.reply.EvictionScope;
 import dev.clockwise.wire.reply.InfoReply;
 import java.util.List;
 

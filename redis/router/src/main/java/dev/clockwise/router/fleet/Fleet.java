@@ -109,7 +109,7 @@ public final class Fleet implements AutoCloseable {
         List<Node> nodesToCheck = source.isRemote() ? List.of() : table().activeOrJoining();
         fences = new ObservedFences(nodesToCheck.stream().map(NodeAddress::of).toList());
         identities = new IdentityGuard(
-                environment, initial.topology(), options.checks().period() != null, readmission::needsFlush, owners);
+                environment, table(), options.checks().period() != null, readmission::needsFlush, owners);
         Map<String, InDoubtConnections> inDoubt = new ConcurrentHashMap<>();
         ConnectionPolicies policies = new ConnectionPolicies(connectionPolicy(handshakeHook), resolver);
         Sentinels sentinels = new Sentinels(environment, environment.loops().get(0), options.nodes());

@@ -5,6 +5,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.identity.DataLossDetector;
 import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.router.identity.IdentityVerifier;
 import dev.clockwise.router.identity.MarkWriter;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,7 @@ public final class IdentityGuard {
     private final IdentityVerifier verifier;
     private final MarkWriter marks;
     private final OwnerGuard owners;
+    private final DataLossDetector losses;
     private final EventLoop clock;
     private final long startedAtNanos;
     private final Topology initialTopology;
@@ -76,7 +79,7 @@ public final class IdentityGuard {
      */
     IdentityGuard(
             Environment environment,
-            Topology initialTopology,
+            RoutingTable initialTable,
             boolean writesMarks,
             Predicate<Node> needsFlush,
             OwnerGuard owners) {
@@ -85,9 +88,11 @@ public final class IdentityGuard {
         this.owners = owners;
         this.clock = environment.loops().get(0);
         this.startedAtNanos = LoopClock.nanoTime(clock);
-        this.initialTopology = initialTopology;
+        this.losses = new DataLossDetector(environment::now, () -> LoopClock.nanoTime(clock));
+        this.initialTopology = initialTable.topology();
         this.writesMarks = writesMarks;
         this.needsFlush = needsFlush;
+        watchForLosses(initialTable);
     }
 
     /** Adds the check to a handshake's pipeline. If the server cannot answer it, a later step rejects the channel. */
@@ -95,6 +100,7 @@ public final class IdentityGuard {
         Node node = handshake.node();
         Revision revision = table.revision();
         boolean replicated = verifier.isReplicated(revision, node);
+        Function<ServerIdentity, CompletableFuture<?>> lossCheck = losses.startCheck(node, handshake.client());
         return verifier.read(revision, node, handshake.client(), handshake::runId)
                 .thenAccept(identity -> {
                     if (handshake.isDone() || handshake.isClusterNode()) {
@@ -114,7 +120,9 @@ public final class IdentityGuard {
                             record(revision, verdict);
                             return replicated || verdict.status() == Status.UNDECIDED
                                     ? CompletableFuture.completedFuture(null)
-                                    : updateMark(revision, verdict, handshake.client(), false);
+                                    : CompletableFuture.allOf(
+                                            lossCheck.apply(identity),
+                                            updateMark(revision, verdict, handshake.client(), false));
                         });
                     }
                 });
@@ -142,6 +150,7 @@ public final class IdentityGuard {
         }
         NodeClient client = connection.client();
         String runId = connection.runId();
+        Function<ServerIdentity, CompletableFuture<?>> lossCheck = losses.startCheck(node, client);
         CompletableFuture<ServerIdentity> read = hasStatus(node, Status.VERIFIED)
                 ? ServerIdentity.readMark(client, runId)
                 : verifier.read(loop.adoptedTable().revision(), node, client, () -> runId);
@@ -160,8 +169,9 @@ public final class IdentityGuard {
             } else {
                 record(table.revision(), verdict);
                 owners.confirmIf(() -> haveAllAnswered(table));
-                CompletableFuture<?> unusedUpdate =
-                        updateMark(table.revision(), verdict, client, mayConfirm(table, node));
+                CompletableFuture<?> unusedUpdate = CompletableFuture.allOf(
+                        lossCheck.apply(identity),
+                        updateMark(table.revision(), verdict, client, mayConfirm(table, node)));
             }
         });
     }
@@ -269,11 +279,17 @@ public final class IdentityGuard {
         return hasStatus(node, Status.UNVERIFIED) && expectsMark(node);
     }
 
-    /** Returns a problem for each unreplicated node that is served although its server may be the wrong one. */
+    /** Returns how often the node's server was reported to have lost its data. */
+    public long dataLossCount(Node node) {
+        return losses.countOf(node);
+    }
+
+    /** Returns the problems of unreplicated nodes that are served although their servers may be wrong or have lost data. */
     public List<HealthProblem> problems(RoutingTable table) {
         List<HealthProblem> problems = new ArrayList<>();
         Map<String, Node> nodesByRunId = new HashMap<>();
-        for (Node node : table.membership() == null ? table.active() : List.<Node>of()) {
+        for (Node node : unreplicatedNodes(table)) {
+            losses.problemOf(node).ifPresent(problems::add);
             verifier.lastVerdict(node).ifPresent(last -> {
                 Node other = nodesByRunId.putIfAbsent(last.identity().runId(), node);
                 if (last.status() == Status.UNVERIFIED && expectsMark(node)) {
@@ -289,6 +305,14 @@ public final class IdentityGuard {
         return problems;
     }
 
+    private static List<Node> unreplicatedNodes(RoutingTable table) {
+        return table.membership() == null ? table.active() : List.of();
+    }
+
+    private void watchForLosses(RoutingTable table) {
+        losses.watch(writesMarks && !table.isCluster() ? unreplicatedNodes(table) : List.of());
+    }
+
     private boolean hadDistinctServers(Node first, Node second) {
         Replacement ofFirst = replacements.get(Endpoint.of(first));
         Replacement ofSecond = replacements.get(Endpoint.of(second));
@@ -301,6 +325,7 @@ public final class IdentityGuard {
     /** Forgets the nodes that have left the topology or changed their addresses. */
     void onTableAccepted(RoutingTable table) {
         verifier.onRevisionServed(table.revision());
+        watchForLosses(table);
         lastUsedById.keySet().removeIf(id -> table.topology().node(id).isEmpty() && !table.isMoving());
         replacements.keySet().removeIf(endpoint -> !table.has(endpoint));
         deniedAtNanos.keySet().removeIf(endpoint -> !table.has(endpoint));

@@ -45,7 +45,9 @@ public enum HealthCause {
     /** No seed in the address of a Redis Cluster is one of its members, so a restarted router could not find it. */
     STALE_SEEDS,
     /** A password or certificate file is unusable or is rejected, so a new connection or a restart could fail. */
-    CREDENTIALS;
+    CREDENTIALS,
+    /** An unreplicated node's server restarted empty or was flushed directly within the last hour. It is still used. */
+    DATA_LOST;
 
     /** Returns the name in metrics and JSON, such as {@code node-down}. */
     public String label() {

@@ -25,11 +25,19 @@ final class Mark {
     /** The prefix of the {@link FleetIds}. Each id is the name of a field, whose value lists the fleet's scopes. */
     static final String FLEET_PREFIX = "fleet ";
 
+    static final String NODE_PREFIX = "node ";
+
     /** The field by which a router tells other processes that the server's data is of unknown origin. */
     static final String UNVERIFIED = "unverified";
 
     /** The field with the run id under which an operator has accepted the server. */
     static final String ACCEPTED = "accepted";
+
+    /** The field that says that the server's latest flush came from a router; see {@link RouterFlush}. */
+    static final String FLUSHED = "flushed";
+
+    /** Precedes the Unix time in milliseconds at which a router missed the mark; see {@link DataLossDetector}. */
+    static final String MISSING_PREFIX = "missing ";
 
     static final String CONFIRMED = "confirmed";
 
@@ -42,7 +50,7 @@ final class Mark {
     }
 
     static String nodeField(String scope, String nodeId) {
-        return "node " + scope + " " + nodeId;
+        return NODE_PREFIX + scope + " " + nodeId;
     }
 
     static String nodeIdOf(String nodeField) {

@@ -7,6 +7,8 @@
  *
  * <p>The mark also has the {@code OwnerRecord}s, by which {@code OwnerEvidence} tells a published change of owners from a
  * manual edit. {@code OwnerGuard} applies that decision to a router.
+ *
+ * <p>{@code DataLossDetector} reports a server that has lost its mark, unless a {@code RouterFlush} explains that.
  */
 @NullMarked
 package dev.clockwise.router.identity;

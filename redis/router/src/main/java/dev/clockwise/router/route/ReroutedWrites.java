@@ -6,6 +6,7 @@ import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.Fleet;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.fleet.MovingKeys;
+import dev.clockwise.router.identity.RouterFlush;
 import dev.clockwise.router.io.Futures;
 import dev.clockwise.router.node.DisconnectReason;
 import dev.clockwise.wire.resp.Value;
@@ -221,7 +222,8 @@ final class ReroutedWrites {
         CompletableFuture<?> deleted = flush
                 ? CompletableFuture.allOf(
                         Fence.restoreAfterFlush(connection, connection),
-                        connection.client().execute(FLUSHALL))
+                        connection.client().execute(FLUSHALL),
+                        RouterFlush.record(connection, connection))
                 : delete(connection, trackedKeys(allFallbackIds()));
         return deleted.thenRun(() -> clear(flush));
     }

@@ -6,12 +6,17 @@ import dev.clockwise.router.backend.Command;
 import dev.clockwise.router.backend.ReplicaReader;
 import dev.clockwise.router.catalog.ScriptRegistry;
 import dev.clockwise.router.connection.InternalCall;
+import dev.clockwise.router.connection.NodeConnection;
 import dev.clockwise.router.fence.Fence;
 import dev.clockwise.router.fleet.FleetLoop;
+import dev.clockwise.router.identity.RouterFlush;
+import dev.clockwise.router.route.Route;
 import dev.clockwise.router.route.RoutePlan;
 import dev.clockwise.router.route.RoutePlanner;
 import dev.clockwise.wire.command.ReplyAggregation;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,15 +49,22 @@ public class StandaloneBackend extends AbstractBackend {
         super.broadcast(command, joiner);
     }
 
-    /** Sends a flush that includes database 0, and restores the fences in the background. */
+    /**
+     * Sends a flush that includes database 0, and restores the fences in the background. The reply waits until the flush is
+     * recorded, because an embedded router may be closed right afterward.
+     */
     private void flush(Command command, ReplyJoiner joiner) {
         RoutePlan plan = plan(command);
+        List<RoutePlan.Part> parts = new ArrayList<>();
         for (RoutePlan.Part part : plan.parts()) {
-            CompletableFuture<?> unused = Fence.restoreAfterFlush(
-                    command.session().connection(part.node()),
-                    loop.connections().shared(part.node()));
+            NodeConnection database0 = loop.connections().shared(part.node());
+            CompletableFuture<?> unused =
+                    Fence.restoreAfterFlush(command.session().connection(part.node()), database0);
+            List<Route.FollowUp> followUps = new ArrayList<>(part.followUps());
+            followUps.add(flushed -> RouterFlush.record(flushed, database0));
+            parts.add(new RoutePlan.Part(part.node(), part.frame(), followUps));
         }
-        sendPlan(command, plan, joiner);
+        sendPlan(command, new RoutePlan(parts, plan.join(), plan.partOfKey(), plan.partsName()), joiner);
     }
 
     /** Forwards a script or function command to a joining node. The client's reply does not wait for it. */

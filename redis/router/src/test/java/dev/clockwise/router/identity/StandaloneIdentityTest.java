@@ -124,6 +124,8 @@ class StandaloneIdentityTest {
     @Tag("long")
     void lostMarkIsRestored(String command) throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
+        call(serverA, "CONFIG SET maxmemory 1gb");
+        call(serverA, "CONFIG SET maxmemory-policy allkeys-lru");
         call(serverA, command);
         addressA.resetAll();
 
@@ -182,7 +184,7 @@ class StandaloneIdentityTest {
         awaitMark(replica, "a");
         call(replica, "REPLICAOF NO ONE");
 
-        for (RedisServer nextServer : List.of(replica, fleet.startServer())) {
+        for (RedisServer nextServer : List.of(replica, startEmptyCache())) {
             redirect(addressA, nextServer.port());
             for (Router router : routers) {
                 awaitWrite(router, "a", nextServer);
@@ -195,7 +197,7 @@ class StandaloneIdentityTest {
     @Tag("long")
     void emptyServerThatWasBrieflyReachedThroughAnotherNodesAddressIsNotRejected() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
-        RedisServer restartedB = fleet.startServer();
+        RedisServer restartedB = startEmptyCache();
         redirect(addressA, restartedB.port());
         awaitWrite(router, "a", restartedB);
         awaitHealthChecks(restartedB);
@@ -302,7 +304,7 @@ class StandaloneIdentityTest {
     @Tag("long")
     void nodesThatEndUpOnTheSameEmptyServerAreReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
-        RedisServer restartedB = fleet.startServer();
+        RedisServer restartedB = startEmptyCache();
         redirect(addressA, restartedB.port());
         redirect(addressB, restartedB.port());
         awaitCauses(router, HealthCause.UNVERIFIED_SERVER, HealthCause.UNVERIFIED_SERVER);
@@ -362,6 +364,11 @@ class StandaloneIdentityTest {
 
     private Router connect(FleetOptions options) {
         return connect(options, node("a", addressA), node("b", addressB));
+    }
+
+    /** Starts a server that may evict any key, so that routers do not report its missing data. */
+    private RedisServer startEmptyCache() throws Exception {
+        return fleet.startServer("--maxmemory", "1gb", "--maxmemory-policy", "allkeys-lru");
     }
 
     private Router connect(FleetOptions options, Node... nodes) {

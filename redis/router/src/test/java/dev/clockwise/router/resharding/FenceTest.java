@@ -386,7 +386,7 @@ class FenceTest {
         CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));
         FleetLoop loop = router.fleet().controlLoop();
         await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
-                .anyMatch(status -> status.waiting() == 4)); // the flush is preceded by a read of the fence
+                .anyMatch(status -> status.waiting() == 5)); // the flush also reads the fence, and is recorded
         storeRead.complete(newRevision);
         assertThat(movedKeyWrite.join()).contains("TRYAGAIN");
         assertThat(flush.join()).contains("TRYAGAIN");

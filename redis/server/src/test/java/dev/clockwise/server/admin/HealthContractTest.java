@@ -126,6 +126,20 @@ class HealthContractTest {
     }
 
     @Test
+    void directFlushOfAStandaloneNodeIsReportedWhileAllKeysAreServed() throws Exception {
+        HealthAssertions health = start(Backend.STANDALONE, "");
+        await().until(() -> send(0, "HVALS clockwise:replication").contains("confirmed"));
+
+        send(0, "FLUSHALL");
+
+        health.awaitFault("data-lost", NOTHING, "DataLost");
+        assertThat(health.router().get("/readyz").statusCode()).isEqualTo(200);
+        assertThat(health.router().get("/metrics").body())
+                .containsPattern("clockwise_node_data_losses_total\\{.*node=\"a\"} 1")
+                .containsPattern("clockwise_node_data_losses_total\\{.*node=\"b\"} 0");
+    }
+
+    @Test
     void flushedReplicatedNodesAreNotUp() throws Exception {
         HealthAssertions health = start(Backend.REPLICATED, "");
         // Without its file, the router cannot fail the nodes over.

@@ -269,6 +269,13 @@ final class MetricsScrape {
                                 id(state),
                                 "state",
                                 labelValue(state.status().state()))));
+        counter(
+                "clockwise_node_data_losses",
+                "Empty restarts and direct flushes of an unreplicated node's server that cannot evict its mark.",
+                (scrape, out) -> scrape.table()
+                        .active()
+                        .forEach(node ->
+                                out.put(scrape.cluster().fleet().identities().dataLossCount(node), "node", node.id())));
         gauge(
                 "clockwise_node_waiting",
                 "Requests waiting for a connection to the node.",

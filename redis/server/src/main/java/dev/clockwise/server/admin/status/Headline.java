@@ -5,6 +5,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.command.Compatibility;
 import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.RoutingTable;
+import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.rejection.RejectionMeter;
 import dev.clockwise.server.admin.status.FleetSnapshot.NodeRow;
 import dev.clockwise.server.hot.KeyLoad;
@@ -70,7 +71,10 @@ public record Headline(
                                         errorRateHeadline(fleet),
                                         hotKeyHeadline(fleet))
                                 .flatMap(Optional::stream))
-                .sorted(Comparator.comparing(Headline::level))
+                // A loss is shown for a long time, and must not hide the progress of a move.
+                .sorted(Comparator.comparing((Headline headline) ->
+                                fleet.isMoving() && headline.kind().equals(HealthCause.DATA_LOST.label()))
+                        .thenComparing(Headline::level))
                 .collect(Collectors.toCollection(ArrayList::new));
         if (fleet.cluster().listener().compatibility().splitsWithoutTag(fleet.table())) {
             // This warning is permanent, so it comes last, where it cannot hide the progress of a move.

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
+import dev.clockwise.router.identity.DataLossDetector;
 import dev.clockwise.router.identity.IdentityProblem;
 import dev.clockwise.server.admin.status.FleetKind.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
@@ -82,7 +83,9 @@ public final class HealthHeadlines {
                 .flatMap(view -> view.health().problems().stream().map(problem -> new Report(view, problem)))
                 .sorted(Comparator.comparingDouble(
                                 (Report report) -> -report.problem().unreadable())
-                        .thenComparingDouble(report -> -report.problem().unwritable()))
+                        .thenComparingDouble(report -> -report.problem().unwritable())
+                        // A past loss must not hide a current problem.
+                        .thenComparing(report -> report.problem().cause() == HealthCause.DATA_LOST))
                 .toList();
         Set<String> faulty = all.stream()
                 .map(Report::problem)
@@ -231,6 +234,14 @@ public final class HealthHeadlines {
                         describeNodes("has an unverified server.", "have unverified servers."),
                         describeUnexpectedData() + "Clients are using this server, and may be missing their keys. See "
                                 + IDENTITY_GUIDE + ".",
+                        "");
+            case DATA_LOST ->
+                headline(
+                        HealthCause.DATA_LOST.label(),
+                        describeNodes("has lost its data.", "have lost their data."),
+                        describeCause() + "The server is still in use, without its former keys. This is shown for "
+                                + DataLossDetector.REPORT_DURATION.toMinutes() + " minutes. See "
+                                + DataLossDetector.GUIDE + ".",
                         "");
             case STALE_ADDRESS ->
                 headline(

@@ -1,6 +1,4 @@
-package dev.clockwise.mover.server;
-
-import dev.clockwise.wire.reply.InfoReply;
+package dev.clockwise.wire.reply;
 
 /** The keys that a server may evict when it is full. Each scope includes the previous ones. */
 public enum EvictionScope {
