@@ -36,6 +36,9 @@ final class RandomSchedule {
             active.add(episode.inject(new SlowReader(router(), random.nextInt(4) > 0)));
         }
         for (int remaining = random.nextInt(2, 5); remaining > 0; remaining--) {
+            if (random.nextInt(6) == 0) { // in about two of five episodes
+                episode.heal(episode.inject(new RollingRestart()));
+            }
             active.add(episode.inject(random.nextInt(3) == 0 ? drawAddressFault(episode) : drawFault()));
             Thread.sleep(random.nextInt(4000));
             if (random.nextInt(4) == 0) {
