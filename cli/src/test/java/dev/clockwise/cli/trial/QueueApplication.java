@@ -37,7 +37,7 @@ final class QueueApplication extends Application {
     @Override
     void runRound() throws Exception {
         checkWorker();
-        request("enqueue " + enqueued++);
+        enqueue();
     }
 
     @Override
@@ -60,8 +60,13 @@ final class QueueApplication extends Application {
         process.signal("TERM");
         process.awaitSuccess();
         checkLog(process);
-        request("enqueue " + enqueued++);
+        enqueue();
         super.stop();
+    }
+
+    private void enqueue() throws Exception {
+        assertThat(request("enqueue " + enqueued++)).as("the error of %s", this).hasToString("null");
+        checkLog(client());
     }
 
     private void checkWorker() {
@@ -70,10 +75,10 @@ final class QueueApplication extends Application {
         checkLog(process);
     }
 
-    /** Celery, RQ and Sidekiq log some failed commands and continue. */
+    /** The frameworks log some failed commands and continue. */
     private void checkLog(ChildProcess process) {
         assertThat(process.output().stream().filter(ERROR.asPredicate()))
-                .as("errors of the worker %s", this)
+                .as("errors in the log of %s", this)
                 .isEmpty();
     }
 }

@@ -1,8 +1,13 @@
-"""Celery with Redis as broker and result backend. With the argument "work", it runs "celery worker"."""
+"""Celery with Redis as broker and result backend. With the argument "work", it runs "celery worker".
+
+The producer sends chords too, and awaits each result, unless it has the argument "plain".
+"""
 import os
 import sys
 
 from celery import Celery, chord
+
+from serve_jobs import serve_jobs
 
 url = f"redis://127.0.0.1:{os.environ['REDIS_PORT']}/0"
 app = Celery("shop", broker=url, backend=url)
@@ -22,6 +27,8 @@ def total(values):
 
 if "work" in sys.argv:
     app.worker_main(["worker", "--concurrency=2"])
+elif "plain" in sys.argv:
+    serve_jobs(record.delay)
 else:
     previous = None
     for line in sys.stdin:

@@ -49,7 +49,9 @@ serve(
     },
     get: fn (...$ids) => array_values($cache->many($keys($ids))),
     delete: fn (...$ids) => $cache->deleteMultiple($keys($ids)),
-    enqueue: fn ($id) => $id % 2
-        ? $queue->getConnection()->later(1, 'RecordJob', $id)
-        : $queue->getConnection()->push('RecordJob', $id),
+    enqueue: function ($id) use ($queue) {
+        $id % 2
+            ? $queue->getConnection()->later(1, 'RecordJob', $id)
+            : $queue->getConnection()->push('RecordJob', $id);
+    },
 );

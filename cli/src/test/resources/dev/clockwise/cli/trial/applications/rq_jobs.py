@@ -5,6 +5,8 @@ import sys
 from redis import Redis
 from rq import Queue, Worker
 
+from serve_jobs import serve_jobs
+
 
 def record(job):
     with open(os.environ["JOB_LOG"], "a") as log:
@@ -17,6 +19,4 @@ if __name__ == "__main__":
     if "work" in sys.argv:
         Worker([queue], connection=queue.connection).work()
     else:
-        for line in sys.stdin:
-            queue.enqueue("rq_jobs.record", line.split()[1])
-            print("ok null", flush=True)
+        serve_jobs(lambda job: queue.enqueue("rq_jobs.record", job))

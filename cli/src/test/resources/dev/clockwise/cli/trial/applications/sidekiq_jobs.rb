@@ -22,4 +22,6 @@ $stdin.each_line do |line|
   job = RecordJob.set(queue: id.odd? ? "critical" : "default")
   id % 3 == 2 ? job.perform_in(1, id) : job.perform_async(id)
   puts "ok null"
+rescue Redis::BaseError => error
+  puts "ok #{error.inspect.to_json}"
 end
