@@ -96,10 +96,12 @@ class ClientCertificateTest {
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + ports.get(0) + "' }]\n");
         try (RedisServer sourceServer = startTlsServer(ports.get(0));
                 RedisServer targetServer = startTlsServer(ports.get(1))) {
-            try (ServedRouter router = startRouter("t.yaml", "");
-                    TestClient client = router.openClient()) {
-                await().untilAsserted(() ->
-                        assertThat(client.call("GET k")).startsWith("-NODEDOWN").contains("nodes.tls.certificate"));
+            try (ServedRouter router = startRouter("t.yaml", "")) {
+                // If the server's reset overtakes its alert, the refusal looks like an outage.
+                await().ignoreExceptions()
+                        .untilAsserted(() -> assertThat(router.openClient().call("GET k"))
+                                .startsWith("-NODEDOWN")
+                                .contains("nodes.tls.certificate"));
             }
             String tlsOptions = " -t " + file + " --nodes-ca " + CERTIFICATE + " --nodes-certificate " + CERTIFICATE;
             assertThat(run("audit" + tlsOptions).err())

@@ -192,7 +192,7 @@ class FleetPageTest extends InBrowser {
         open("fleet");
         await(".state h1", "The router has rejected commands.");
         assertThat(texts(".rejections b")).containsExactly("rename", "select");
-        assertThat(text(".rejections")).contains("<i>old</i>", "Remedy: raise its 'databases'");
+        assertThat(text(".rejections")).contains("<i>old</i>", "Remedy: raise the topology's 'databases'");
         assertLayout();
         saveScreenshot("rejections");
     }

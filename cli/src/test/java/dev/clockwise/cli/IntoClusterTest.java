@@ -222,7 +222,9 @@ class IntoClusterTest {
                 file.resolveSibling("down.yaml"),
                 "clockwise: 1\nnodes: [{ id: c, address: 'cluster://127.0.0.1:" + FreePorts.take() + "' }]\n");
         RedisListener listener = startRouter(unreachableClusterFile);
-        assertThat(connect(listener).call("GET k")).startsWith("-NODEDOWN");
+        TestClient client = connect(listener);
+        client.send("GET", "k");
+        assertThat(client.isClosed()).isTrue();
         AdminServer admin = fleet.add(
                 AdminServer.start(AdminOptions.loopback(0), AdminContext.of(List.of(listener), "test"), false));
         assertThat(get(admin, "/status"))

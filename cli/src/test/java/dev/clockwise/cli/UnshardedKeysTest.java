@@ -165,7 +165,9 @@ class UnshardedKeysTest {
         fleet.kill("b");
         until(() -> router.get("/status").body().contains("of sharded keys and all unsharded keys fail"));
         assertThat(router.get("/metrics").body()).containsPattern("clockwise_unsharded_available\\{.*} 0");
-        assertThat(router.openClient().ask("EVAL", INCREMENT, "0")).startsWith("-NODEDOWN");
+        TestClient client = router.openClient();
+        client.send("EVAL", INCREMENT, "0");
+        assertThat(client.isClosed()).isTrue();
     }
 
     /** Rerouting deletes keys from a node when it returns, and may flush it. */

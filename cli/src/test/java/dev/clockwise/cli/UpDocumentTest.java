@@ -9,7 +9,6 @@ import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -111,31 +110,28 @@ class UpDocumentTest {
             writeTopology(redis.port());
             Process process = start(document(0, "2s"));
             int port = port(process.inputReader(StandardCharsets.UTF_8));
-            try (Socket directClient = connect(redis.port());
-                    Socket servedClient = connect(port);
+            try (Socket servedClient = connect(port);
                     Socket waitingClient = connect(port)) {
-                send(servedClient, "PING");
-                assertThat(read(servedClient, 7)).isEqualTo("+PONG\r\n");
-                send(servedClient, "BLPOP list 0");
                 send(waitingClient, "BLPOP none 0");
-                awaitBlocked(directClient);
+                await().until(() -> redis.call("INFO clients").contains("blocked_clients:1"));
+                redis.call("CLIENT PAUSE 60000 WRITE");
+                send(servedClient, "PING\r\nRPUSH list v");
+                assertThat(read(servedClient, 7)).isEqualTo("+PONG\r\n");
                 process.destroy();
                 awaitRefused(port);
-                send(directClient, "RPUSH list v");
-                assertThat(read(servedClient, 22)).isEqualTo("*2\r\n$4\r\nlist\r\n$1\r\nv\r\n");
+                redis.call("CLIENT UNPAUSE");
+                assertThat(read(servedClient, 4)).isEqualTo(":1\r\n");
+                assertThat(waitingClient.getInputStream().read()).isEqualTo(-1);
                 assertThat(process.waitFor(Waits.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
                         .isTrue();
                 // 143 is 128 + SIGTERM.
                 assertThat(process.exitValue()).isEqualTo(143);
-                // The command that outlasts the drain is logged as a rejection.
+
                 assertThat(Files.readAllLines(folder.resolve("errors.txt")))
                         .satisfiesExactly(
                                 line -> assertThat(line)
                                         .endsWith(
-                                                " INFO cluster cache is draining: accepting no new clients and finishing pending replies"),
-                                line -> assertThat(line)
-                                        .contains(" INFO could not serve 'blpop' from 127.0.0.1:"
-                                                + waitingClient.getLocalPort()));
+                                                " INFO cluster cache is draining: accepting no new clients and finishing pending replies"));
             }
         }
     }
@@ -167,21 +163,6 @@ class UpDocumentTest {
                                 "\nclockwise_spool_write_failures_total 0.0\n");
             }
         }
-    }
-
-    private static void awaitBlocked(Socket directClient) throws IOException {
-        InputStream in = directClient.getInputStream();
-        byte[] buffer = new byte[1 << 16];
-        String clientInfo = "";
-        long end = System.nanoTime() + Waits.TIMEOUT.toNanos();
-        while (!clientInfo.contains("blocked_clients:2\r\n") && System.nanoTime() < end) {
-            send(directClient, "INFO clients");
-            clientInfo = "";
-            while (!clientInfo.endsWith("\r\n\r\n") && !clientInfo.contains("clients_in_timeout_table")) {
-                clientInfo += new String(buffer, 0, in.read(buffer), StandardCharsets.UTF_8);
-            }
-        }
-        assertThat(clientInfo).contains("blocked_clients:2\r\n");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.Stores;
 import dev.clockwise.topology.store.Store;
+import java.io.EOFException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests what a real {@code up} process logs, and that a blocked log does not block clients. */
 @Tag("long")
 class UpLogTest {
+    private static final String CLOSED = "(closed)";
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -63,7 +65,7 @@ class UpLogTest {
 
         // The only event loop logs that a node is lost. Then a new topology is logged.
         firstServer.close();
-        eventually(() -> assertThat(ask(up, "GET where")).startsWith("-").contains("is down"));
+        eventually(() -> assertThat(ask(up, "GET where")).isEqualTo(CLOSED));
         writeTopology(2, node("a", secondServer));
         awaitServedBy(up, "second");
 
@@ -212,6 +214,8 @@ class UpLogTest {
     private static String ask(Up up, String command) throws IOException {
         try (TestClient client = new TestClient(up.port())) {
             return client.call(command);
+        } catch (EOFException outage) {
+            return CLOSED;
         }
     }
 

@@ -11,8 +11,7 @@ function fail(error) {
   process.exit(1);
 }
 
-// A failover interrupts the worker's blocking command, which it then repeats.
-exports.onError = (error) => /^OUTCOMEUNKNOWN .*another primary/.test(error.message) || fail(error);
+exports.onError = fail;
 
 exports.onJob = async (job) => {
   pending.delete(job.data.value) || fail(new Error(`job ${job.data.value} ran twice`));

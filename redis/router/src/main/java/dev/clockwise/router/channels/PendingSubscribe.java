@@ -24,7 +24,8 @@ final class PendingSubscribe {
 
     private final Set<Topic> retainedTopics = new LinkedHashSet<>();
 
-    private boolean finished;
+    /** Completes when the command has been confirmed or has failed. */
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     PendingSubscribe(Subscriptions subscriptions, PendingReply pending) {
         this.subscriptions = subscriptions;
@@ -33,6 +34,7 @@ final class PendingSubscribe {
 
     /** Subscribes on the nodes to any topic that the hub is not subscribed to yet. */
     void start(SubscriptionHub hub, RoutingTable table, Topic.Kind kind, List<String> names) {
+        names.forEach(name -> hub.barrier().add(kind, name, finished));
         for (String name : names) {
             Topic topic = hub.getOrCreateTopic(kind, name);
             topics.add(topic);
@@ -40,7 +42,7 @@ final class PendingSubscribe {
                 topic.addPending(this);
                 hub.subscribeOnOwners(table, topic);
             }
-            if (finished) {
+            if (finished.isDone()) {
                 return;
             }
         }
@@ -50,10 +52,9 @@ final class PendingSubscribe {
     }
 
     private void confirm() {
-        if (finished) {
+        if (!finished.complete(null)) {
             return;
         }
-        finished = true;
         if (!subscriptions.isClosed()) {
 
             pending.complete(subscriptions.protocol().encode(out -> {
@@ -72,10 +73,9 @@ final class PendingSubscribe {
      * automatically may ignore an error and wait forever, whereas a disconnect makes it retry.
      */
     void fail(ErrorReply error, boolean nodeLost) {
-        if (finished) {
+        if (!finished.complete(null)) {
             return;
         }
-        finished = true;
         retainedTopics.forEach(topic -> topic.removePending(this));
         pending.completeWithError(error);
         if (nodeLost && !subscriptions.isClosed()) {

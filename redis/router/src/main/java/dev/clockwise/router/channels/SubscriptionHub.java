@@ -51,6 +51,7 @@ public final class SubscriptionHub implements TableWatcher {
 
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
+    private final SubscribeBarrier barrier;
     private final FanOut fanOut;
     private final Map<Topic.Kind, Map<String, Topic>> topics = new EnumMap<>(Topic.Kind.class);
 
@@ -78,21 +79,26 @@ public final class SubscriptionHub implements TableWatcher {
     private final Set<SubscriptionHub> children = new LinkedHashSet<>();
 
     /** Creates the shared hub of an event loop. */
-    public SubscriptionHub(FleetLoop loop, Function<RoutingTable, Backend> backends) {
-        this(loop, backends, new FanOut(loop), null);
+    public SubscriptionHub(FleetLoop loop, Function<RoutingTable, Backend> backends, SubscribeBarrier barrier) {
+        this(loop, backends, barrier, new FanOut(loop), null);
         loop.watch(this);
     }
 
     /** Creates a hub with its own connections, so that the nodes count its client as a separate subscriber. */
     SubscriptionHub createDedicated() {
-        return new SubscriptionHub(loop, backends, fanOut, this);
+        return new SubscriptionHub(loop, backends, barrier, fanOut, this);
     }
 
     private SubscriptionHub(
-            FleetLoop loop, Function<RoutingTable, Backend> backends, FanOut fanOut, @Nullable SubscriptionHub parent) {
+            FleetLoop loop,
+            Function<RoutingTable, Backend> backends,
+            SubscribeBarrier barrier,
+            FanOut fanOut,
+            @Nullable SubscriptionHub parent) {
         this.parent = parent;
         this.loop = loop;
         this.backends = backends;
+        this.barrier = barrier;
         this.fanOut = fanOut;
         for (Topic.Kind kind : Topic.Kind.values()) {
             topics.put(kind, new HashMap<>());
@@ -101,6 +107,10 @@ public final class SubscriptionHub implements TableWatcher {
 
     FleetLoop loop() {
         return loop;
+    }
+
+    SubscribeBarrier barrier() {
+        return barrier;
     }
 
     Backend backend() {
@@ -303,12 +313,8 @@ public final class SubscriptionHub implements TableWatcher {
     }
 
     private @Nullable Topic topicOf(PushMessage message) {
-        for (Topic.Kind kind : Topic.Kind.values()) {
-            if (kind.messageType().equals(message.type())) {
-                return topicsOf(kind).get(message.name());
-            }
-        }
-        return null;
+        Topic.Kind kind = Topic.Kind.ofMessageType(message.type());
+        return kind == null ? null : topicsOf(kind).get(message.name());
     }
 
     /** Delivers a message to all its subscribers without modifying the buffer. */

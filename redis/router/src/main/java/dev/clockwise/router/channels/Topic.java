@@ -30,10 +30,24 @@ final class Topic {
         PATTERN("p"),
         SHARD("s");
 
+        private static final List<Kind> ALL = List.of(values());
+
         private final String prefix;
+        private final String messageType;
 
         Kind(String prefix) {
             this.prefix = prefix;
+            this.messageType = prefix + "message";
+        }
+
+        /** Returns the kind whose messages have this type, or null. */
+        static @Nullable Kind ofMessageType(String type) {
+            for (Kind kind : ALL) {
+                if (kind.messageType.equals(type)) {
+                    return kind;
+                }
+            }
+            return null;
         }
 
         /** Returns the name of the subscribe command. */
@@ -48,7 +62,7 @@ final class Topic {
 
         /** Returns the push message type. */
         String messageType() {
-            return prefix + "message";
+            return messageType;
         }
     }
 

@@ -87,6 +87,9 @@ public final class ClientSession {
     /** A request that must wait for earlier replies. */
     private @Nullable Request deferredRequest;
 
+    /** The number of the last request for which {@link #tryAwait} has suspended the client. */
+    private long lastAwaitingRequest;
+
     private boolean serving;
     private boolean inputClosed;
     private boolean closingWithError;
@@ -258,6 +261,21 @@ public final class ClientSession {
     /** Suspends the client until a task has completed. */
     public void suspendUntil(CompletableFuture<?> task) {
         flow.suspendUntil(task);
+    }
+
+    /**
+     * Suspends the client until a task has completed, for a limited time and at most once for the request that is being
+     * served. Returns whether it did.
+     */
+    public boolean tryAwait(CompletableFuture<?> task, long timeoutNanos) {
+        if (task.isDone() || lastAwaitingRequest == requests.count()) {
+            return false;
+        }
+        lastAwaitingRequest = requests.count();
+        CompletableFuture<Void> timeout = new CompletableFuture<>();
+        loop.schedule(timeoutNanos, () -> timeout.complete(null));
+        suspendUntil(CompletableFuture.anyOf(task, timeout));
+        return true;
     }
 
     /** Makes the commands in flight report an outage with an error reply, because a later command must not be lost. */

@@ -45,6 +45,9 @@ public final class RedisCommands {
     /** A client that has popped within this time may be about to record the job, and is served during a drain. */
     private static final long RECENT_POP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Limits the wait for another client's subscription, which may be waiting for a node that hangs. */
+    private static final long SUBSCRIBE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final CommandExecutor executor;
@@ -76,7 +79,8 @@ public final class RedisCommands {
 
         this.blocking = new BlockingCommands(loop);
         LocalCommands local = new LocalCommands(clients, new AuthCommands(clientPolicy.users(), discovery::version));
-        CommandDispatcher dispatcher = new CommandDispatcher(local, blocking, new SubscriptionHub(loop, backends));
+        CommandDispatcher dispatcher =
+                new CommandDispatcher(local, blocking, new SubscriptionHub(loop, backends, clients.subscribeBarrier()));
         this.executor = new CommandExecutor(loop, backends, dispatcher, shared.waits());
         loop.setRouteValidator(new RouteRevalidator(backends, discovery));
         loop.watch(this::onTableChanged);
@@ -119,6 +123,8 @@ public final class RedisCommands {
                 return false;
             }
             spec = discovery.table().find(request); // another thread may have just extended the table
+        } else if (!clients.subscribeBarrier().isEmpty() && tryAwaitSubscriptions(session, backend, spec, request)) {
+            return false;
         }
         boolean inTransaction = client.transaction().isOpen();
         RoutingMode routingMode = spec == null
@@ -162,6 +168,13 @@ public final class RedisCommands {
         client.outages().onCommand(command, backend.planner());
         executor.execute(client, command, backend);
         return true;
+    }
+
+    private boolean tryAwaitSubscriptions(ClientSession session, Backend backend, CommandSpec spec, Request request) {
+        List<byte[]> names = backend.planner().keys().copyAllIfKnown(spec, request);
+        return session.tryAwait(
+                clients.subscribeBarrier().whenSettled(names, spec.routingMode() == RoutingMode.CHANNEL),
+                SUBSCRIBE_WAIT_NANOS);
     }
 
     private static boolean isSmallRead(CommandSpec spec, RoutingMode routingMode, Request request) {

@@ -17,9 +17,6 @@ final class UnknownCommands {
     private final RedisClient client;
     private final CommandDiscovery discovery;
 
-    /** The number of the last request that has waited for an unreachable node. */
-    private long waitedRequest;
-
     UnknownCommands(RedisClient client, CommandDiscovery discovery) {
         this.client = client;
         this.discovery = discovery;
@@ -36,17 +33,10 @@ final class UnknownCommands {
             return true;
         }
         RouterError failure = discovery.failureOfAllNodes();
-        if (failure == null
-                || !failure.isOutage()
-                || !client.outages().expectsSingleServer()
-                || waitedRequest == session.requests().count()) {
-            return false;
-        }
-        waitedRequest = session.requests().count();
-        CompletableFuture<Void> timeout = new CompletableFuture<>();
-        session.loop().schedule(PendingReply.OUTAGE_WAIT_NANOS, () -> timeout.complete(null));
-        session.suspendUntil(CompletableFuture.anyOf(discovery.firstAnswer(), timeout));
-        return true;
+        return failure != null
+                && failure.isOutage()
+                && client.outages().expectsSingleServer()
+                && session.tryAwait(discovery.firstAnswer(), PendingReply.OUTAGE_WAIT_NANOS);
     }
 
     /** Returns the error for a command that is not in the table. */

@@ -55,7 +55,7 @@ public record PatternScope(byte[] key, boolean isCertain) {
     }
 
     /** Returns the text with which every match of a pattern starts. */
-    private static String literalStart(byte[] glob) {
+    public static String literalStart(byte[] glob) {
         String pattern = new String(glob, StandardCharsets.ISO_8859_1);
         StringBuilder start = new StringBuilder();
         for (int i = 0; i < pattern.length() && "*?[".indexOf(pattern.charAt(i)) < 0; i++) {

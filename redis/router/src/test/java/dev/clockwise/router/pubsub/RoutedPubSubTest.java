@@ -6,6 +6,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
+import dev.clockwise.testkit.FaultProxy;
+import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
@@ -13,6 +15,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests pub/sub through a router with three nodes. */
@@ -304,6 +308,29 @@ class RoutedPubSubTest {
         assertThat(client.call("PING")).isEqualTo(array("pong", ""));
         assertThat(publisher.call("PUBLISH " + channelOnA + " more")).isEqualTo(":1\r\n");
         assertThat(readFrame(client)).isEqualTo(array("message", channelOnA, "more"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SUBSCRIBE, news, PUBLISH news hello, :1",
+        "PSUBSCRIBE, n*, PUBLISH news hello, :1",
+        "SUBSCRIBE, news, GET news, $-1"
+    })
+    void commandDoesNotOvertakeASubscriptionThatIsStillConnecting(
+            String subscribe, String name, String command, String reply) throws Exception {
+        RedisServer server = fleet.startServer();
+        FaultProxy network = fleet.add(FaultProxy.start(server.port()));
+        TestRouter distant = fleet.startRouter(network.port());
+        TestClient other = distant.openClient();
+        other.call("NOSUCH"); // waits for the command discovery, which also opens a connection
+        int connections = network.acceptedCount();
+        network.setFault(NetworkFault.slow(Duration.ofMillis(20), 1 << 20));
+
+        distant.openClient().send(subscribe, name);
+        Waits.until(() -> network.acceptedCount() > connections);
+
+        assertThat(other.call(command)).isEqualTo(reply + "\r\n");
+        assertThat(server.call("INFO commandstats")).contains("subscribe:calls=");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.TestClient;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -150,7 +151,7 @@ final class SoakClient implements AutoCloseable {
         }
     }
 
-    /** A value may be lost with its node, but every command must get a reply and transactions must be atomic. */
+    /** A value may be lost with its node, but transactions must be atomic, and only a blocked client may be closed. */
     private void checkFailingNodeReplies(String freshKey, TestClient partner) throws IOException {
         switch ((int) (turns % 3)) {
             case 0 -> {
@@ -163,7 +164,11 @@ final class SoakClient implements AutoCloseable {
             }
             default -> {
                 requireOrNodeError(partner.call("RPUSH " + freshKey + " " + value()), ":1\r\n");
-                expectOrNodeError("*2\r\n" + bulkString(freshKey) + bulkString(value()), "*-1\r\n");
+                try {
+                    expectOrNodeError("*2\r\n" + bulkString(freshKey) + bulkString(value()), "*-1\r\n");
+                } catch (EOFException outage) {
+                    reconnect();
+                }
             }
         }
     }

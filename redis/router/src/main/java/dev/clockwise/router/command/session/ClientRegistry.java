@@ -1,5 +1,6 @@
 package dev.clockwise.router.command.session;
 
+import dev.clockwise.router.channels.SubscribeBarrier;
 import dev.clockwise.router.client.ClientMeter;
 import java.util.Collection;
 import java.util.Collections;
@@ -12,6 +13,7 @@ public final class ClientRegistry {
 
     private final AtomicLong ids = new AtomicLong();
     private final ClientMeter meter = new ClientMeter();
+    private final SubscribeBarrier subscribeBarrier = new SubscribeBarrier();
     private final SortedMap<Long, RedisClient> sessions = new ConcurrentSkipListMap<>();
 
     private volatile boolean servesWorkers;
@@ -44,6 +46,10 @@ public final class ClientRegistry {
     /** Returns the number of clients accepted since startup. */
     public long totalAccepted() {
         return ids.get();
+    }
+
+    public SubscribeBarrier subscribeBarrier() {
+        return subscribeBarrier;
     }
 
     public ClientMeter meter() {
