@@ -3,6 +3,7 @@ package dev.clockwise.router.channels;
 import dev.clockwise.router.fleet.RoutingTable;
 import dev.clockwise.router.route.KeyOwners;
 import dev.clockwise.router.route.Notifications;
+import dev.clockwise.router.spool.SpooledBuffer;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -52,7 +53,8 @@ final class ChannelHandover {
         }
         CompletableFuture<?> pong =
                 oldConnection == null ? CompletableFuture.completedFuture(null) : oldConnection.ping();
-        held.add(new HeldMessage(message, bytes.copy(), pong));
+        held.add(new HeldMessage(
+                message, SpooledBuffer.in(bytes) == null ? bytes.copy() : bytes.retainedDuplicate(), pong));
         heldBytes += bytes.readableBytes();
         CompletableFuture<?> unused = pong.whenComplete((reply, error) -> deliverReady());
         return true;

@@ -5,7 +5,9 @@ import dev.clockwise.router.connection.RedisProtocol;
 import dev.clockwise.router.fleet.FleetLoop;
 import dev.clockwise.router.io.MemoryBudget;
 import dev.clockwise.router.io.OutputBuffer;
+import dev.clockwise.router.spool.SpooledBuffer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -29,10 +31,14 @@ final class FanOut {
     }
 
     /**
-     * Delivers a message. It is copied once per RESP version, so that a slow subscriber does not retain the whole read
+     * Delivers a message. Unless it is in the spool, it is copied once per RESP version, so that a slow subscriber does not retain the whole read
      * buffer.
      */
     void deliver(Subscriptions[] subscribers, ByteBuf message) {
+        if (SpooledBuffer.in(message) != null) {
+            deliverSpooled(subscribers, message);
+            return;
+        }
         boolean shared = subscribers.length > 1 && message.readableBytes() > OutputBuffer.MAX_COPY_BYTES;
         SharedMessage[] copies = new SharedMessage[2];
         try {
@@ -43,7 +49,7 @@ final class FanOut {
                 boolean resp3 = subscriber.protocol() == RedisProtocol.RESP3;
                 int index = resp3 ? 1 : 0;
                 if (copies[index] == null) {
-                    copies[index] = new SharedMessage(message.copy().setByte(0, resp3 ? '>' : '*'));
+                    copies[index] = new SharedMessage(message.copy().setByte(0, typeByte(subscriber)));
                 }
                 if (shared && subscriber.session().sink().isZeroCopy()) {
                     copies[index].deliverTo(subscriber);
@@ -58,6 +64,20 @@ final class FanOut {
                 }
             }
         }
+    }
+
+    private static void deliverSpooled(Subscriptions[] subscribers, ByteBuf message) {
+        for (Subscriptions subscriber : subscribers) {
+            if (!subscriber.session().isClosing()) {
+                subscriber.session().writeMessage(Unpooled.buffer(1).writeByte(typeByte(subscriber)), false);
+                subscriber.deliver(
+                        message.retainedSlice(message.readerIndex() + 1, message.readableBytes() - 1), false);
+            }
+        }
+    }
+
+    private static char typeByte(Subscriptions subscriber) {
+        return subscriber.protocol() == RedisProtocol.RESP3 ? '>' : '*';
     }
 
     /** Disconnects the slowest subscribers until half of the shared memory is freed. */

@@ -328,11 +328,14 @@ public final class SubscriptionHub implements TableWatcher {
     /** Disconnects the subscribers of a dropped message, which is the only way to signal the gap. */
     void onMessageDropped(Node node, List<Topic> affected) {
         LOG.warn(
-                "not enough memory for a Pub/Sub message from node {} (the limit is {} bytes per"
-                        + " message): disconnecting its subscribers; publish smaller messages, or raise -Xmx",
+                "a Pub/Sub message from node {} exceeds the limit of {} bytes, or fits neither in memory nor in the spool: disconnecting its subscribers; publish smaller messages, or raise -Xmx or spool.size",
                 node.quotedId(),
                 loop.memory().maxReplyBytes());
-        affected.forEach(topic -> List.of(topic.subscribers()).forEach(Subscriptions::disconnect));
+        RouterError error = ErrorPrefix.TOOLARGE
+                .error("the router had no room for a Pub/Sub message")
+                .withRemedy("publish smaller messages, or raise -Xmx or spool.size");
+        affected.forEach(topic ->
+                List.of(topic.subscribers()).forEach(subscriber -> subscriber.disconnect(topic.kind(), error)));
     }
 
     /** Reports a lost connection to its topics, whose subscribers may miss messages. */

@@ -156,9 +156,9 @@ public final class Subscriptions {
         }
     }
 
-    /** Like {@link #disconnect()}, and counts the disconnect if its cause is an outage. */
+    /** Like {@link #disconnect()}, and counts the cause if it is an error of the router. */
     void disconnect(Topic.Kind kind, ErrorReply cause) {
-        if (!session.isClosing() && cause instanceof RouterError error && error.isOutage()) {
+        if (!session.isClosing() && cause instanceof RouterError error) {
             session.recordDisconnect(error.withCommand(kind.subscribeCommand()));
         }
         disconnect();

@@ -441,9 +441,9 @@ public final class ClientSession {
         sink.abort();
     }
 
-    /** Counts and logs that an outage is closing this connection, although no command is in flight. */
+    /** Counts and logs the cause for which this connection is being closed, although no command is in flight. */
     public void recordDisconnect(RouterError cause) {
-        meter.recordRejection(this, cause.asDisconnect());
+        meter.recordRejection(this, cause.isOutage() ? cause.asDisconnect() : cause);
     }
 
     /** Sends an error after the pending replies, and then closes the session. */

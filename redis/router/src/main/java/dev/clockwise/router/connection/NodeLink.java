@@ -242,7 +242,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The router decodes errors and its own replies in memory, and copies push messages for their subscribers. */
+    /** The router decodes errors and its own replies in memory, and a subscriber may have only that much unread. */
     private boolean mayBeOversized() {
         ByteBuf start = partial == null ? unread : Unpooled.wrappedBuffer(partial.prefix());
         return !RedisProtocol.isError(start) && !reader.isPush() && listener.isReplyForClient();
@@ -277,7 +277,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             whole.release();
         } else if (!reader.isPush()) {
             listener.onReply(this, whole);
-        } else if (started == null) {
+        } else if (started == null || !RedisProtocol.isError(whole)) {
             listener.onPush(this, whole);
         } else {
             whole.release();
@@ -289,7 +289,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     private boolean tryReserve(long bytes) {
-        account.setSpoolableBytes(isSpoolable() ? bytes : 0);
+        account.setSpoolableBytes(isAssemblingLargeFrame() ? bytes : 0);
         return account.trySetUsage(bytes + partialMemoryBytes());
     }
 
@@ -305,14 +305,9 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         return partial == null && !closed && unread.readableBytes() >= PartialReply.PREFIX_BYTES;
     }
 
-    /** A push message is not spooled, because it would have to be copied back into memory for its subscribers. */
-    private boolean isSpoolable() {
-        return isAssemblingLargeFrame() && !reader.isPush();
-    }
-
     /** Moves the partial reply to the spool, where the rest of it is appended as it arrives. */
     private boolean trySpoolReply() {
-        SpooledBuffer copy = isSpoolable() ? spool.tryWrite(unread) : null;
+        SpooledBuffer copy = isAssemblingLargeFrame() ? spool.tryWrite(unread) : null;
         if (copy != null) {
             partial =
                     PartialReply.spooled(reader, unread, copy, maxReplyBytes, account::trySetUsage, this::noRoomError);
@@ -334,7 +329,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     /** Frees the consumed input, and charges the rest to the account. */
     private void updateUsage() {
         unread = ReadBuffers.keepUnread(unread);
-        account.setSpoolableBytes(isSpoolable() ? unread.capacity() : 0);
+        account.setSpoolableBytes(isAssemblingLargeFrame() ? unread.capacity() : 0);
         account.setUsage(unread.capacity() + partialMemoryBytes());
         if (partial != null) {
             spoolAccount.setUsage(minFrameBytes() > maxReplyBytes ? partial.spooledBytes() : 0);

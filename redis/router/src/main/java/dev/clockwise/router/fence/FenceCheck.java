@@ -151,6 +151,8 @@ final class FenceCheck {
         }
         if (failed.error().startsWith("BUSY ")) {
             handshake.rejectAsBusy();
+        } else if (failed.error().startsWith("LOADING ")) {
+            handshake.reject(DisconnectReason.LOADING);
         } else if (failed.error().startsWith("NOAUTH ")) {
             handshake.reject(
                     DisconnectReason.Kind.REFUSED,

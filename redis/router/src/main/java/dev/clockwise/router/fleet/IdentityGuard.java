@@ -310,7 +310,8 @@ public final class IdentityGuard {
     }
 
     private void watchForLosses(RoutingTable table) {
-        losses.watch(writesMarks && !table.isCluster() ? unreplicatedNodes(table) : List.of());
+        boolean watches = writesMarks && !table.isCluster() && table.membership() == null;
+        losses.watch(watches ? table.active() : List.of(), watches ? table.joining() : List.of());
     }
 
     private boolean hadDistinctServers(Node first, Node second) {

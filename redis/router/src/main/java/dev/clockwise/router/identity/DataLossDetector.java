@@ -25,6 +25,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +99,7 @@ public final class DataLossDetector {
     private final Supplier<Instant> clock;
     private final LongSupplier nanoClock;
     private Map<String, Server> serversById = Map.of();
+    private Map<String, Server> joiningById = Map.of();
     private final Map<String, Long> countsById = new HashMap<>();
 
     public DataLossDetector(Supplier<Instant> clock, LongSupplier nanoClock) {
@@ -105,18 +107,29 @@ public final class DataLossDetector {
         this.nanoClock = nanoClock;
     }
 
-    /** Sets the nodes whose servers have the only copies of keys. A node with a new address starts without a history. */
-    public synchronized void watch(List<Node> nodes) {
-        serversById = nodes.stream()
-                .collect(Collectors.toMap(
-                        Node::id,
-                        node -> serverOf(node).orElseGet(() -> new Server(ExpectedIdentities.serverOf(node)))));
+    /**
+     * Sets the nodes whose servers have the only copies of keys, and those that will after a move. Of the latter, only the
+     * mark is noted, so that a loss right after the cutover is noticed. A node with a new address starts without a history.
+     */
+    public synchronized void watch(List<Node> nodes, List<Node> joining) {
+        Map<String, Server> serving = serversOf(nodes);
+        joiningById = serversOf(joining);
+        serversById = serving;
         countsById.keySet().retainAll(serversById.keySet());
     }
 
+    private Map<String, Server> serversOf(List<Node> nodes) {
+        return nodes.stream()
+                .collect(Collectors.toMap(
+                        Node::id,
+                        node -> serverOf(node).orElseGet(() -> new Server(ExpectedIdentities.serverOf(node)))));
+    }
+
     private Optional<Server> serverOf(Node node) {
-        return Optional.ofNullable(serversById.get(node.id()))
-                .filter(server -> server.address.equals(ExpectedIdentities.serverOf(node)));
+        return Stream.of(serversById, joiningById)
+                .flatMap(byId -> Stream.ofNullable(byId.get(node.id())))
+                .filter(server -> server.address.equals(ExpectedIdentities.serverOf(node)))
+                .findFirst();
     }
 
     /**
@@ -149,8 +162,9 @@ public final class DataLossDetector {
         if (markedRunId == null) {
             return DONE;
         }
-        if (!sameRun && !identity.isEmpty()) {
-            server.markedRunId = null; // it may have loaded a snapshot from before it was marked
+        // A server with keys may have loaded a snapshot from before it was marked.
+        if (joiningById.containsValue(server) || (!sameRun && !identity.isEmpty())) {
+            server.markedRunId = null;
             return DONE;
         }
         return ReservedHashes.set(
@@ -164,6 +178,9 @@ public final class DataLossDetector {
         // When replication ends, the mover deletes its state together with the mark.
         boolean mayBeDeleted = identity.hasCurrentIncarnation();
         server.markedRunId = mayBeDeleted || identity.fields().containsKey(Mark.UNVERIFIED) ? null : identity.runId();
+        if (joiningById.containsValue(server)) {
+            return DONE;
+        }
         List<String> fields = identity.fields().keySet().stream()
                 .filter(MISSING_FIELD.asMatchPredicate())
                 .toList();

@@ -18,6 +18,9 @@ public record DisconnectReason(
     /** The text is the same in every locale, unlike that of the operating system. */
     public static final DisconnectReason NOT_LISTENING = new DisconnectReason(Kind.NOT_LISTENING, "Connection refused");
 
+    public static final DisconnectReason LOADING =
+            new DisconnectReason(Kind.REFUSED, "LOADING the server is loading its data from disk");
+
     public static final DisconnectReason REPLICA =
             new DisconnectReason(Kind.REFUSED, "it is a replica: point the node's address at the primary");
 
@@ -74,7 +77,7 @@ public record DisconnectReason(
     public boolean isOutage() {
         return switch (kind) {
             case TIMEOUT, NOT_LISTENING, CLOSED_BY_PEER, DATA_LOST, WRONG_SERVER, OTHER -> true;
-            case REFUSED -> equals(REPLICA) || text.contains("LOADING ");
+            case REFUSED -> equals(REPLICA) || equals(LOADING);
             case BUSY, UNUSABLE, FENCED, STORE_BEHIND, STORE_UNREADABLE -> false;
         };
     }

@@ -95,6 +95,25 @@ class DataLossDetectorTest {
     }
 
     @Test
+    void targetOfAMoveIsReportedOnlyAfterTheCutover() {
+        List<DataLossDetector> detectors = List.of(first, second);
+        for (DataLossDetector detector : detectors) {
+            detector.watch(List.of(), List.of());
+            detector.watch(List.of(), List.of(NODE));
+        }
+        runChecks();
+        restart("run-2", Map.of());
+        hash.putAll(MARK);
+        runChecks();
+        assertCounts(0);
+
+        detectors.forEach(detector -> detector.watch(List.of(NODE), List.of()));
+        restart("run-3", Map.of());
+
+        assertCounts(1);
+    }
+
+    @Test
     void emptyRestartIsShownUntilABackupIsLoaded() {
         restart("run-2", Map.of());
         assertThat(detailOf(second)).get().asString().contains("empty after a restart");
@@ -171,7 +190,7 @@ class DataLossDetectorTest {
     @Test
     void emptyServerAtANewAddressDoesNotCountEvenIfItsFirstReadIsSlow() {
         Node replaced = NODE.withAddress("redis://127.0.0.1:2");
-        first.watch(List.of(replaced));
+        first.watch(List.of(replaced), List.of());
         runId = "run-2";
         hash.clear();
         ServerIdentity unmarked = identity();
@@ -198,7 +217,7 @@ class DataLossDetectorTest {
 
     private DataLossDetector newDetector() {
         DataLossDetector detector = new DataLossDetector(() -> START.plus(elapsed), () -> elapsed.toNanos());
-        detector.watch(List.of(NODE));
+        detector.watch(List.of(NODE), List.of());
         return detector;
     }
 

@@ -432,12 +432,12 @@ class SmallMemoryTest {
     }
 
     @Test
-    @Tag("exhaustive")
-    void aMessageCountsOnceForAllSubscribersOfAThread() throws IOException {
-        List<TestClient> subscribers = openSubscribers(40, "SUBSCRIBE news");
-        publish(client(), "news", 5 * MIB);
+    void largeMessageReachesAllSubscribersThroughTheSpool() throws IOException {
+        List<TestClient> subscribers = openSubscribers(20, "SUBSCRIBE news");
+        publish(client(), "news", 8 * MIB);
+        byte[] message = TestClient.request(TestClient.splitArguments("message news " + "v".repeat(8 * MIB)));
         for (TestClient client : subscribers) {
-            assertThat(client.read().length).isGreaterThan(5 * MIB);
+            assertThat(Arrays.mismatch(client.read(), message)).isEqualTo(-1);
         }
     }
 
