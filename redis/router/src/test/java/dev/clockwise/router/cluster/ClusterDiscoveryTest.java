@@ -116,7 +116,8 @@ class ClusterDiscoveryTest {
         Warnings.await("another cluster", ":" + formerSeed.port());
 
         signal("CONT", cluster.primaries());
-        until(() -> client.call("GET b").contains("own") && router.fleet().storeAway() == null);
+        router.awaitReply("GET b", TestClient.bulk("own"));
+        until(() -> router.fleet().storeAway() == null);
     }
 
     @Test

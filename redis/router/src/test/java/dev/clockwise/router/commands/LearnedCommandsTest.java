@@ -4,6 +4,7 @@ import static dev.clockwise.router.testing.CustomCommandServer.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.testing.CustomCommandServer;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
@@ -96,7 +97,7 @@ class LearnedCommandsTest {
         assertThat(early.isClosed()).isTrue();
 
         proxy.setFault(NetworkFault.NONE);
-        router.awaitReady();
+        router.await("a", NodeState.UP);
 
         assertThat(router.openClient().call("FOO.SET k value")).isEqualTo("+FOO\r\n");
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fence.Sha1;
+import dev.clockwise.router.fleet.NodeState;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.testing.MonitoredPrimary;
 import dev.clockwise.router.testing.ReplicatedRouter;
@@ -97,12 +98,14 @@ class ScriptAvailabilityTest {
 
     @Test
     void aScriptSurvivesARestartOfItsNode() throws Exception {
-        TestClient client = openWithScript(fleet.startRouter(fleet.startNodes(1)));
+        TestRouter router = fleet.startRouter(fleet.startNodes(1));
+        TestClient client = openWithScript(router);
         assertRunsInOrder(client, "k");
 
         fleet.kill("a");
         fleet.restart("a");
-        until(() -> client.call("DEL k").startsWith(":"));
+        router.awaitReply("DEL k", ":");
+        router.await("a", NodeState.UP);
 
         assertRunsInOrder(client, "k");
     }

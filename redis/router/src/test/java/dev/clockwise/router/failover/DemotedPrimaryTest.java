@@ -59,7 +59,7 @@ class DemotedPrimaryTest {
 
         assertThat(writer.call("SET k late")).startsWith("-READONLY");
 
-        eventually(() -> assertThat(writer.call("SET k newer")).isEqualTo("+OK\r\n"));
+        router.awaitReply("SET k newer", "+OK");
         eventually(() -> assertThat(call(oldPrimary, "CLIENT LIST")).doesNotContain("name=test"));
         assertThat(reader.call("GET k")).endsWith("newer\r\n");
     }
@@ -76,8 +76,7 @@ class DemotedPrimaryTest {
         assertThat(reader.isClosed()).isTrue();
         addressProxy.setTarget(successor.port());
 
-        router.awaitReady();
-        assertThat(router.openClient().call("SET k v")).isEqualTo("+OK\r\n");
+        router.awaitReply("SET k v", "+OK");
     }
 
     @Test
