@@ -31,15 +31,25 @@ final class FanOut {
     }
 
     /**
-     * Delivers a message. Unless it is in the spool, it is copied once per RESP version, so that a slow subscriber does not retain the whole read
-     * buffer.
+     * Delivers a message, whose type byte may be overwritten. For several subscribers, a message in memory is copied once
+     * per RESP version, so that a slow subscriber does not retain the whole read buffer.
      */
     void deliver(Subscriptions[] subscribers, ByteBuf message) {
         if (SpooledBuffer.in(message) != null) {
             deliverSpooled(subscribers, message);
             return;
         }
-        boolean shared = subscribers.length > 1 && message.readableBytes() > OutputBuffer.MAX_COPY_BYTES;
+        if (subscribers.length == 1) {
+            // As for a reply, the client's output copies the frame if necessary.
+            if (!subscribers[0].session().isClosing()) {
+                subscribers[0].deliver(
+                        message.setByte(message.readerIndex(), typeByte(subscribers[0]))
+                                .retain(),
+                        false);
+            }
+            return;
+        }
+        boolean shared = message.readableBytes() > OutputBuffer.MAX_COPY_BYTES;
         SharedMessage[] copies = new SharedMessage[2];
         try {
             for (Subscriptions subscriber : subscribers) {

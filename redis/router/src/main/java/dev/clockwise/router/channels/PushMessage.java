@@ -47,6 +47,11 @@ record PushMessage(String type, String name, String droppedPrefix) {
                 : new PushMessage(type, second, "");
     }
 
+    /** Returns the length of a message's frame up to the end of its channel or pattern. */
+    static int headerLength(ByteBuf frame) {
+        return elementOffset(frame, 2) - frame.readerIndex();
+    }
+
     /** Returns the channel that the message was published to. In a {@code pmessage}, this is the third element. */
     String channel(ByteBuf frame) {
         return type.equals("pmessage") ? new String(element(frame, 2), StandardCharsets.ISO_8859_1) : name;
@@ -58,11 +63,16 @@ record PushMessage(String type, String name, String droppedPrefix) {
 
     /** Returns the element at a zero-based index. All elements must be bulk strings. */
     private static byte[] element(ByteBuf frame, int index) {
+        int offset = elementOffset(frame, index);
+        return ByteBufUtil.getBytes(frame, lineEnd(frame, offset) + 2, bulkLength(frame, offset));
+    }
+
+    private static int elementOffset(ByteBuf frame, int index) {
         int offset = lineEnd(frame, frame.readerIndex()) + 2;
         for (int i = 0; i < index; i++) {
             offset = lineEnd(frame, offset) + bulkLength(frame, offset) + 4;
         }
-        return ByteBufUtil.getBytes(frame, lineEnd(frame, offset) + 2, bulkLength(frame, offset));
+        return offset;
     }
 
     /**

@@ -43,6 +43,7 @@ final class SubscriberConnection implements PushListener {
     /** Filters keyspace notifications. Null until this connection subscribes to a topic that can carry them. */
     private @Nullable NotificationFilter notifications;
 
+    private final PushParser parser = new PushParser();
     private boolean closed;
 
     SubscriberConnection(SubscriptionHub hub, FleetLoop loop, Node node, boolean clusterMember) {
@@ -109,7 +110,7 @@ final class SubscriberConnection implements PushListener {
 
     @Override
     public boolean onPush(ByteBuf bytes) {
-        PushMessage message = PushMessage.parse(bytes);
+        PushMessage message = parser.parse(bytes);
         if (message != null
                 && message.type().equals("sunsubscribe")
                 && !pendingUnsubscribes.containsKey(message.name())) {

@@ -317,7 +317,7 @@ public final class SubscriptionHub implements TableWatcher {
         return kind == null ? null : topicsOf(kind).get(message.name());
     }
 
-    /** Delivers a message to all its subscribers without modifying the buffer. */
+    /** Delivers a message to all its subscribers. The caller must release the buffer, and must not read it again. */
     void deliver(PushMessage message, ByteBuf bytes) {
         Topic topic = topicOf(message);
         if (topic != null) {
