@@ -3,6 +3,7 @@ package dev.clockwise.cli.chaos;
 import dev.clockwise.Node;
 import dev.clockwise.cli.trial.RespCalls;
 import dev.clockwise.testkit.TestClient;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -124,6 +125,8 @@ final class HealthCheck {
                             .filter(reply -> !reply.startsWith("-"))
                             .count()
                     / PROBES;
+        } catch (EOFException outage) {
+            return 0; // a router that has not discovered its cluster yet knows one node, and closes the connection
         }
     }
 }

@@ -76,12 +76,16 @@ class FrameworksTrialTest {
 
     @Test
     @Tag("exhaustive")
-    void laravelKeepsItsQueueWithoutTheDatabasesSetting() throws Throwable {
+    void laravelCacheStaysOutOfDatabaseZeroWithoutTheDatabasesSetting() throws Throwable {
         String php = requireLaravel();
         fixture.start("Laravel", "transactions: split", LARAVEL_QUEUES);
         ChildProcess laravel = startScript("laravel.php", php);
-        roundOf(laravel).execute();
-        assertThat(clearCache(laravel)).isEqualTo("left: 30 pages, 20 jobs");
+        laravel.writeLine("round");
+
+        assertThat(laravel.awaitExit(255)).contains("failed: putMany");
+        try (TestClient client = new TestClient(fixture.port())) {
+            assertThat(client.call("KEYS *page:*")).isEqualTo("*0\r\n");
+        }
     }
 
     @Test

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
  * its keys does not count as a second node. Confined to the client's event loop.
  */
 public final class NodeUsage {
-    private byte[] firstKey = {};
+    /** A longer key is not kept, because it would count toward no memory limit. */
+    private static final int MAX_KEPT_KEY_BYTES = 256;
+
+    /** The key whose owner is looked up again after a change of placement; null if it is too long. */
+    private byte @Nullable [] firstKey;
 
     /** The placement in which {@link #firstOwner} was looked up; null before the first key. */
     private @Nullable Placement placement;
@@ -35,12 +39,15 @@ public final class NodeUsage {
     /** Like {@link #record(Placement, List)}, for the key in the first {@code length} bytes of an array. */
     @SuppressWarnings("ReferenceEquality") // a placement is replaced, not changed
     public boolean record(Placement current, byte[] key, int length) {
-        if (placement != current) {
-            firstKey = placement == null ? Arrays.copyOf(key, length) : firstKey;
-            placement = current;
+        Node owner = current.owner(key, 0, length);
+        if (placement == null) {
+            firstKey = length <= MAX_KEPT_KEY_BYTES ? Arrays.copyOf(key, length) : null;
+            firstOwner = owner;
+        } else if (placement != current && firstKey != null) {
             firstOwner = current.owner(firstKey);
         }
-        severalNodes |= !current.owner(key, 0, length).equals(firstOwner);
+        placement = current;
+        severalNodes |= !owner.id().equals(firstOwner.id());
         return !current.isSharded(key, 0, length) || current.keyHash().tagPrefixLength(key, 0, length) > 0;
     }
 }
