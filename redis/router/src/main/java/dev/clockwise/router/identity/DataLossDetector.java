@@ -13,7 +13,6 @@ import dev.clockwise.wire.reply.InfoReply;
 import dev.clockwise.wire.reply.Release;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +61,7 @@ public final class DataLossDetector {
             return (restarted
                             ? "the server was found empty after a restart at "
                             : "the server was flushed directly at ")
-                    + noticedAt.truncatedTo(ChronoUnit.SECONDS);
+                    + Instant.ofEpochSecond(noticedAt.getEpochSecond());
         }
     }
 

@@ -103,6 +103,9 @@ public final class CustomCommandServer implements AutoCloseable {
             String info = "redis_version:" + version + "\r\nrun_id:" + port() + "-" + version + "\r\n";
             return "$" + info.length() + "\r\n" + info + "\r\n";
         }
+        if (name.equals("ping")) {
+            return "+PONG\r\n";
+        }
         if (name.startsWith("foo.")) {
             customCommands.add(name + " " + request.argument(1).toString(StandardCharsets.US_ASCII));
             return "+FOO\r\n";
