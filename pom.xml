@@ -30,6 +30,7 @@
     <module>library/zookeeper-shaded</module>
     <module>library/imports</module>
     <module>library/spymemcached</module>
+    <module>library/jdbc</module>
     <module>redis/wire</module>
     <module>redis/router</module>
     <module>redis/router-shaded</module>
@@ -102,6 +103,10 @@
     <commons-codec.version>1.23.0</commons-codec.version>
     <jmh.version>1.37</jmh.version>
     <jol.version>0.17</jol.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <mariadb.version>3.5.11</mariadb.version>
+    <h2.version>2.3.232</h2.version>
+    <hikari.version>7.1.0</hikari.version>
 
     <!-- Programs that are libraries: peers compares with their rules, bench with their speed. Another version is another
          program. -->
@@ -185,6 +190,11 @@
       <dependency>
         <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-zookeeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -415,6 +425,26 @@
         <groupId>org.openjdk.jol</groupId>
         <artifactId>jol-core</artifactId>
         <version>${jol.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.h2database</groupId>
+        <artifactId>h2</artifactId>
+        <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikari.version}</version>
       </dependency>
       <dependency>
         <groupId>net.spy</groupId>
