@@ -68,6 +68,18 @@ class LibraryGuideTest {
                 void deleteRows(DataSource source, long from, long to) {
                     in(source).subMap(from, true, to, true).clear();
                 }
+
+                List<Long> ids(DataSource shard) {
+                    return List.copyOf(in(shard).values());
+                }
+
+                void copyRow(long id, DataSource source, DataSource target) {
+                    in(target).put(shards.position(id), in(source).get(shards.position(id)));
+                }
+
+                void deleteRow(long id, DataSource shard) {
+                    in(shard).remove(shards.position(id));
+                }
             }
             Users users = new Users();
             LongStream.range(0, 5000).forEach(id -> users.in(shards.locate(id)).put(shards.position(id), id));
@@ -103,12 +115,31 @@ class LibraryGuideTest {
 
     @Test
     void reshardingExampleLeavesEachRowAtItsOwnerOnly() throws Exception {
-        Object[] values = run(example("shards.locate") + USERS + example("movedRanges"), """
-                users.rows.keySet(),
+        checkEachRowIsAtItsOwnerOnly(
+                example("shards.locate") + USERS + example("movedRanges"), Set.of("db-1", "db-2", "db-3"));
+    }
+
+    @Test
+    void scanExampleLeavesEachRowAtItsOwnerOnlyWhenANumberedShardJoinsOrLeaves() throws Exception {
+        String numbered = """
+                import dev.clockwise.HashRing;
+                import dev.clockwise.RingChange;
+                HashRing<DataSource> shards = HashRing.numbered("db-", dataSources.subList(0, 3));
+                """ + USERS;
+        String scan = example("membersBefore");
+        checkEachRowIsAtItsOwnerOnly(numbered + scan, Set.of("db-0", "db-1", "db-2", "db-3"));
+        checkEachRowIsAtItsOwnerOnly(
+                numbered + scan.replace("previewPut(\"db-3\", third)", "previewRemove(\"db-2\")"),
+                Set.of("db-0", "db-1"));
+    }
+
+    private void checkEachRowIsAtItsOwnerOnly(String java, Set<String> shardsWithRows) throws Exception {
+        Object[] values = run(java, """
+                users.rows.keySet().stream().filter(id -> !users.rows.get(id).isEmpty()).collect(Collectors.toSet()),
                 users.rows.values().stream().mapToInt(Map::size).sum(),
                 LongStream.range(0, 5000).allMatch(id -> users.in(shards.locate(id)).containsKey(shards.position(id)))
                 """);
-        assertThat(values).containsExactly(Set.of("db-1", "db-2", "db-3"), 5000, true);
+        assertThat(values).containsExactly(shardsWithRows, 5000, true);
     }
 
     @Test

@@ -21,9 +21,9 @@ import java.util.UUID;
  * shards.apply(change);
  * }</pre>
  *
- * <p><b>A copy misses the writes that arrive after it.</b> Stop the writes until the change is applied, or follow
- * the protocol in {@code docs/guides/resharding-a-database.md}. Dual writes alone are not enough, because the copy can
- * overwrite them.
+ * <p><b>A copy misses the writes that arrive after it.</b> Stop the writes until the change is applied. Dual writes
+ * alone are not enough, because the copy can overwrite them. To reshard PostgreSQL or MariaDB under traffic, use
+ * {@code clockwise-jdbc} instead of this class: see {@code docs/guides/resharding-a-database.md}.
  *
  * <p>A change describes one copy of each key, so a topology with replicas has no previews. Its answers stay the same
  * whatever happens to the ring, so it can also guide the removal of the old copies. Immutable and thread-safe.
