@@ -1,0 +1,213 @@
+package dev.clockwise.jdbc;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one resharding, in rounds. Each round reads all shards, settles unfinished handovers, and tries each slot that is
+ * not at its goal. The mover keeps nothing that another process would need to continue. Not thread-safe.
+ */
+final class Mover {
+
+    /** Keeps a handover within PostgreSQL's default lock table. */
+    private static final int MAX_BATCH_SLOTS = 128;
+
+    private static final long MIN_LOCK_TIMEOUT_MILLIS = 25;
+    private static final int MAX_OVERRUNS = 3;
+
+    private final Fleet fleet;
+    private final Duration timeout;
+    private final long maxRowsPerSecond;
+    private final Consumer<Resharding.Progress> listener;
+    private final Map<Integer, Integer> overrunsBySlot = new HashMap<>();
+    private Resharding.Progress progress = new Resharding.Progress(0, 0, 0, Duration.ZERO);
+    private Backoff backoff;
+    private String lastConflict = "";
+    private long lockTimeoutMillis = MIN_LOCK_TIMEOUT_MILLIS;
+
+    /** The size of the next batch, as a multiple of what the expected rates allow. It follows the measured pauses. */
+    private double batchFactor = 0.25;
+
+    Mover(Fleet fleet, Duration timeout, long maxRowsPerSecond, Consumer<Resharding.Progress> listener) {
+        this.fleet = fleet;
+        this.timeout = timeout;
+        this.maxRowsPerSecond = maxRowsPerSecond;
+        this.listener = listener;
+        backoff = new Backoff(timeout);
+    }
+
+    /**
+     * Reaches the goal for the weights.
+     *
+     * @param weights null for the stored goal
+     */
+    Resharding.Progress run(@Nullable Map<String, Integer> weights, Duration maxPause) throws SQLException {
+        MovePlan plan = MovePlan.of(fleet, weights, maxPause);
+        backoff = new Backoff(timeout);
+        while (true) {
+            try {
+                FleetState state = FleetState.read(fleet);
+                if (state.goal().generation() > plan.goal().generation()) {
+                    if (weights == null || !state.goal().satisfies(weights)) {
+                        throw new ShardingException(
+                                "another call has " + (state.goal().owners().isEmpty() ? "canceled" : "replaced")
+                                        + " this resharding after " + progress.movedSlots()
+                                        + " slots; all rows remain available");
+                    }
+                    plan = MovePlan.of(fleet, null, maxPause);
+                } else if (runRound(plan, state)) {
+                    return progress;
+                }
+            } catch (MovePlan.OutdatedException e) {
+                backoff.pause("the shards have different goals: run the resharding again");
+            } catch (ConflictException e) {
+                backoff.pause(
+                        "another process holds a lock (" + e.getMessage() + "): end it, and run the resharding again");
+            }
+        }
+    }
+
+    /** Returns whether the goal had been reached when the state was read. */
+    private boolean runRound(MovePlan plan, FleetState state) throws SQLException {
+        for (Database database : fleet.databases(plan.goal().owners())) {
+            if (!state.shards().containsKey(database.id())) {
+                ShardRecord.create(database, state.fleetId(), state.function(), state.owners());
+            }
+        }
+        Map<MovePlan.Route, List<Integer>> routes = plan.measure(fleet, state);
+        if (!state.isPublished(plan.goal())) {
+            // Until each shard has this goal, the handovers of an earlier one can still change owners.
+            fleet.publish(plan.goal(), fleet.readRecords());
+            return false;
+        }
+        progress = progress.withRemaining(state.slotsToMove(plan.goal()).size());
+        settle(fleet, state);
+        if (routes.isEmpty()) {
+            return state.incoming().isEmpty() && isDurablySettled(fleet, state);
+        }
+        int movedBefore = progress.movedSlots();
+        for (Map.Entry<MovePlan.Route, List<Integer>> route : routes.entrySet()) {
+            moveSlots(plan, route.getKey(), route.getValue());
+        }
+        if (progress.movedSlots() == movedBefore && !lastConflict.isEmpty()) {
+            backoff.pause(progress.remainingSlots() + " slots could not be locked (" + lastConflict + "): end the long"
+                    + " transactions there, or allow a longer pause, and run the resharding again");
+            // Clients have waited behind each attempt, so they get a longer time without one.
+            Backoff.sleep(Duration.ofMillis(4 * lockTimeoutMillis));
+            lockTimeoutMillis = Math.max(
+                    MIN_LOCK_TIMEOUT_MILLIS,
+                    Math.min(2 * lockTimeoutMillis, plan.maxPause().toMillis() / 2));
+        }
+        return false;
+    }
+
+    /** Tries each slot once, in random order, so that two movers rarely want the same one. */
+    private void moveSlots(MovePlan plan, MovePlan.Route route, List<Integer> slots) throws SQLException {
+        Collections.shuffle(slots, ThreadLocalRandom.current());
+        for (int start = 0, end; start < slots.size(); start = end) {
+            end = start + batchLength(plan, slots.subList(start, slots.size()));
+            List<Integer> batch = slots.subList(start, end);
+            long startNanos = System.nanoTime();
+            long rows = tryHandover(plan, route, batch);
+            Backoff.sleep(Duration.ofNanos((long) (rows * 1e9 / maxRowsPerSecond) - (System.nanoTime() - startNanos)));
+        }
+    }
+
+    /** Returns how many of the slots fit into the next batch, which is at least one. */
+    private int batchLength(MovePlan plan, List<Integer> slots) {
+        long nanos = 0;
+        long rows = 0;
+        int length = 0;
+        for (int slot : slots) {
+            nanos += plan.sizes().expectedNanos(slot) + plan.batchNanos() / MAX_BATCH_SLOTS;
+            rows += plan.sizes().rows(slot);
+            if (length > 0
+                    && (length == MAX_BATCH_SLOTS
+                            || nanos > batchFactor * plan.batchNanos()
+                            || rows > maxRowsPerSecond)) {
+                break;
+            }
+            length++;
+        }
+        return length;
+    }
+
+    /** Returns the number of rows that have moved. */
+    private long tryHandover(MovePlan plan, MovePlan.Route route, List<Integer> batch) throws SQLException {
+        try {
+            Handover.Result result = Handover.run(plan, route.source(), route.target(), batch, lockTimeoutMillis);
+            if (result.slots() > 0) {
+                resizeBatches((double) plan.batchNanos() / result.pause().toNanos());
+                backoff = new Backoff(timeout);
+                lastConflict = "";
+                progress = progress.plus(result, batch.size());
+                listener.accept(progress);
+            }
+            return result.rows();
+        } catch (ConflictException e) {
+            lastConflict = String.valueOf(e.getMessage());
+        } catch (Handover.PauseExceededException e) {
+            if (batch.size() == 1 && overrunsBySlot.merge(batch.get(0), 1, Integer::sum) == MAX_OVERRUNS) {
+                throw new ShardingException("slot " + batch.get(0) + " stays at " + route.source()
+                        + ", because moving its"
+                        + " rows of " + String.join(", ", plan.catalog().names()) + " took longer than "
+                        + plan.maxPause().toMillis() + " ms: index each foreign key, or allow more with withMaxPause");
+            }
+        }
+        resizeBatches(0.5);
+        return 0;
+    }
+
+    private void resizeBatches(double ratio) {
+        batchFactor = Math.max(1.0 / MAX_BATCH_SLOTS, Math.min(8, batchFactor * Math.max(0.5, Math.min(1.5, ratio))));
+    }
+
+    /** Stores a goal under which no slot moves, and settles the handovers that were under way. */
+    static void cancel(Fleet fleet, Duration timeout) throws SQLException {
+        Goal stay = FleetState.read(fleet).goal().next(List.of());
+        Backoff backoff = new Backoff(timeout);
+        while (true) {
+            try {
+                fleet.publish(stay, fleet.readRecords());
+                FleetState state = FleetState.read(fleet);
+                settle(fleet, state);
+                if (state.goal().generation() > stay.generation() || isDurablySettled(fleet, state)) {
+                    return;
+                }
+            } catch (ConflictException e) {
+                backoff.pause("a mover still holds its locks (" + e.getMessage() + "): end it, and cancel again");
+            }
+        }
+    }
+
+    private static void settle(Fleet fleet, FleetState state) throws SQLException {
+        for (IncomingSlots incoming : state.incoming()) {
+            incoming.settle(fleet);
+        }
+    }
+
+    /**
+     * Returns whether no slot is incoming, even after a crash. Until then, a source that has no slots left is still needed
+     * to prove that its handovers have committed.
+     */
+    private static boolean isDurablySettled(Fleet fleet, FleetState state) throws SQLException {
+        for (Database database : fleet.databases(state.shards().keySet())) {
+            try (Transaction transaction = database.beginWrite()) {
+                ShardRecord.forceFlush(transaction);
+                if (!SlotRecord.query(transaction, SlotRecord.SELECT + " WHERE state = 'INCOMING'")
+                        .isEmpty()) {
+                    return false;
+                }
+                transaction.commit();
+            }
+        }
+        return true;
+    }
+}

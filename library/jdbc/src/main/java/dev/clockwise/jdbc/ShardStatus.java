@@ -1,0 +1,94 @@
+package dev.clockwise.jdbc;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The state of the shards, for operators. {@link #toString} formats it as a table.
+ *
+ * @param shards each shard for which this process has a data source, in the order of their IDs
+ * @param handovers the handovers that are under way, or whose mover has died
+ * @param slotsToMove how many slots an unfinished resharding has yet to move
+ */
+public record ShardStatus(List<Shard> shards, List<Handover> handovers, int slotsToMove) {
+
+    /**
+     * One shard. It can be removed if it has no slots, there is no handover, and no slot has yet to move.
+     *
+     * @param rows the number of rows in the shard's slots, by table
+     */
+    public record Shard(String id, int slots, Map<String, Long> rows) {}
+
+    /**
+     * A batch of slots whose rows have been copied. The next resharding or query on every shard settles it.
+     *
+     * @param committed whether the source has given the slots up. If not, it still serves them
+     */
+    public record Handover(String source, String target, int slots, boolean committed) {}
+
+    static ShardStatus read(Fleet fleet) throws SQLException {
+        FleetState state = FleetState.read(fleet);
+        List<Shard> shards = new ArrayList<>();
+        for (Database database : fleet.databases(state.shards().keySet())) {
+            Map<String, Long> rows = new TreeMap<>();
+            try (Transaction transaction = database.beginRead()) {
+                for (String table : Catalog.shardedTables(transaction)) {
+                    Map<Integer, Long> counts = SlotSizes.countRows(transaction, table);
+                    counts.keySet().removeIf(slot -> !state.owners().get(slot).equals(database.id()));
+                    rows.put(
+                            table,
+                            counts.values().stream().mapToLong(Long::longValue).sum());
+                }
+            }
+            shards.add(new Shard(
+                    database.id(),
+                    Collections.frequency(state.owners(), database.id()),
+                    Collections.unmodifiableMap(rows)));
+        }
+        List<Handover> handovers = state.incoming().stream()
+                .map(incoming -> new Handover(
+                        incoming.copy().peer(),
+                        incoming.target(),
+                        incoming.slots().size(),
+                        state.owners().get(incoming.slots().get(0)).equals(incoming.target())))
+                .toList();
+        return new ShardStatus(
+                List.copyOf(shards), handovers, state.slotsToMove(state.goal()).size());
+    }
+
+    @Override
+    public String toString() {
+        int width = shards.stream().mapToInt(shard -> shard.id().length()).max().orElse(1);
+        StringJoiner lines = new StringJoiner("\n");
+        for (Shard shard : shards) {
+            String rows = shard.rows().entrySet().stream()
+                    .map(table -> String.format(Locale.ROOT, "  %s: %,d", table.getKey(), table.getValue()))
+                    .collect(Collectors.joining());
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "%s  %,5d slots%s",
+                    shard.id() + " ".repeat(width - shard.id().length()),
+                    shard.slots(),
+                    rows));
+        }
+        for (Handover handover : handovers) {
+            lines.add("handover of " + handover.slots() + " slots from " + handover.source() + " to "
+                    + handover.target() + (handover.committed() ? ": committed" : ": not committed"));
+        }
+        if (slotsToMove > 0 || !handovers.isEmpty()) {
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "resharding unfinished, %,d slots to move: if no process is running it,"
+                            + " call unfinishedResharding() or cancelResharding()",
+                    slotsToMove));
+        }
+        return lines.toString();
+    }
+}

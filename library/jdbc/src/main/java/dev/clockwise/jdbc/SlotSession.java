@@ -1,0 +1,243 @@
+package dev.clockwise.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transactions of one application connection. Each one runs at the owner of its key's slot, and holds that slot's
+ * lock from before its first statement until its end. Not thread-safe.
+ */
+final class SlotSession {
+
+    /** A setting of the connection, which also applies to each physical connection that the session takes later. */
+    @FunctionalInterface
+    interface Setting {
+        void apply(Connection connection) throws SQLException;
+    }
+
+    private enum State {
+        IDLE,
+        LOCKED,
+        /** A statement has failed. The database may have rolled the transaction back, which releases the lock. */
+        FAILED
+    }
+
+    private final SlotRouter router;
+    private final Duration timeout;
+    private final Supplier<?> keySource;
+    private final Map<Object, Setting> settings = new LinkedHashMap<>();
+
+    /** Has more than one entry only while open statements still use a shard that the session has left. */
+    private final Map<Database, Connection> connections = new HashMap<>();
+
+    private @Nullable Connection current;
+    private State state = State.IDLE;
+    private @Nullable Object key;
+    private int slot;
+    private int openStatements;
+
+    SlotSession(SlotRouter router, Duration timeout, Supplier<?> keySource) {
+        this.router = router;
+        this.timeout = timeout;
+        this.keySource = keySource;
+    }
+
+    /** Returns a physical connection for anything but running statements. */
+    Connection connection() throws SQLException {
+        while (current == null) {
+            readKey();
+            Database database = router.owner(slot);
+            try {
+                return attach(database);
+            } catch (SQLException e) {
+                if (!router.askOthers(slot, database)) {
+                    throw database.translate(e);
+                }
+            }
+        }
+        return current;
+    }
+
+    /** Returns the physical connection of a transaction that holds the slot's lock at its owner. */
+    Connection begin() throws SQLException {
+        boolean hasKey = readKey();
+        if (state == State.IDLE) {
+            if (!hasKey) {
+                throw new ShardingException("this connection has no sharding key, so it cannot run statements: set the"
+                        + " key first, or use Shards.onEveryShard");
+            }
+            lockAtOwner();
+        } else if (state == State.FAILED) {
+            relock();
+        }
+        state = State.LOCKED;
+        return Objects.requireNonNull(current);
+    }
+
+    /** Returns whether there is a key. A transaction keeps its key if the application has cleared it before the end. */
+    private boolean readKey() throws ShardingException {
+        Object latest = keySource.get();
+        if (latest != null && !latest.equals(key)) {
+            int latestSlot = router.function().slotOf(latest);
+            if (state != State.IDLE && latestSlot != slot) {
+                throw new ShardingException(
+                        "the sharding key has changed within a transaction: use one transaction for each key");
+            }
+            key = latest;
+            slot = latestSlot;
+        }
+        return latest != null;
+    }
+
+    private void lockAtOwner() throws SQLException {
+        Backoff backoff = new Backoff(timeout);
+        int redirects = 0;
+        while (true) {
+            Database database = router.owner(slot);
+            try {
+                SlotRecord record = tryLock(database);
+                if (record != null && record.isOwned()) {
+                    return;
+                }
+                if (record != null && !record.isIncoming()) {
+                    if (++redirects <= router.fleet().databases().size()) {
+                        router.redirect(slot, record);
+                        continue;
+                    }
+                    router.search(slot);
+                } else if (record != null
+                        && backoff.retries() >= IncomingSlots.RETRIES_BEFORE_SETTLING
+                        && !new IncomingSlots(database.id(), record, List.of(slot)).complete(router.fleet())) {
+                    router.redirect(slot, record);
+                }
+            } catch (ConflictException ignored) {
+                // A mover is still at work.
+            }
+            redirects = 0;
+            backoff.pause("slot " + slot + " is being moved at " + database + "; no statement has run, so try again");
+        }
+    }
+
+    /** Returns the slot's record, or null to try again. The transaction continues only if the slot is owned. */
+    private @Nullable SlotRecord tryLock(Database database) throws SQLException {
+        SlotRecord record = null;
+        try {
+            Connection connection = attach(database);
+            connection.setAutoCommit(false);
+            record = database.dialect().tryLockSlot(connection, slot);
+        } catch (SQLException e) {
+            SQLException failure = database.translate(e);
+            leave(database);
+            if (failure instanceof ConflictException || router.askOthers(slot, database)) {
+                return null;
+            }
+            throw failure;
+        }
+        if (record == null || !record.isOwned() || !record.peer().equals(database.id())) {
+            leave(database);
+        }
+        if (record != null && record.isOwned()) {
+            ShardRecord.requireId(database, record.peer());
+        }
+        return record;
+    }
+
+    private void relock() throws SQLException {
+        SlotRecord record = router.fleet().first().dialect().tryLockSlot(Objects.requireNonNull(current), slot);
+        if (record == null || !record.isOwned()) {
+            throw new SQLTransientException(
+                    "an earlier error has ended this transaction, and its key is moving: roll back and try again",
+                    "40001");
+        }
+    }
+
+    private Connection attach(Database database) throws SQLException {
+        Connection connection = connections.get(database);
+        if (connection == null) {
+            connection = database.dataSource().getConnection();
+            connections.put(database, connection);
+            for (Setting setting : settings.values()) {
+                setting.apply(connection);
+            }
+        }
+        current = connection;
+        return connection;
+    }
+
+    /** Ends an attempt that has run no statement. While it waits, the session does not keep a pool's connection. */
+    private void leave(Database database) {
+        current = null;
+        Connection connection = connections.get(database);
+        try {
+            if (connection != null && openStatements > 0) {
+                connection.rollback();
+            } else if (connection != null) {
+                release(database);
+            }
+        } catch (SQLException ignored) {
+            // The connection is broken, so the database rolls back.
+        }
+    }
+
+    private void release(Database database) throws SQLException {
+        try (Connection connection = Objects.requireNonNull(connections.remove(database))) {
+            if (!connection.getAutoCommit()) {
+                connection.rollback();
+            }
+            connection.setAutoCommit(database.autoCommit());
+        }
+    }
+
+    /** Applies a setting now and to later connections. It replaces the one with an equal name. */
+    void configure(Object name, Setting setting) throws SQLException {
+        for (Connection connection : connections.values()) {
+            setting.apply(connection);
+        }
+        settings.put(name, setting);
+    }
+
+    void statementOpened() {
+        openStatements++;
+    }
+
+    void statementClosed() {
+        openStatements--;
+    }
+
+    void statementFailed() {
+        state = state == State.IDLE ? State.IDLE : State.FAILED;
+    }
+
+    void commit() throws SQLException {
+        if (state == State.FAILED) {
+            relock(); // throws on PostgreSQL, whose COMMIT would silently roll back
+        }
+        state = State.IDLE;
+        if (current != null && !current.getAutoCommit()) {
+            current.commit();
+        }
+    }
+
+    void rollback() throws SQLException {
+        state = State.IDLE;
+        if (current != null && !current.getAutoCommit()) {
+            current.rollback();
+        }
+    }
+
+    /** Rolls back, and returns all physical connections. It does not throw, because earlier commits remain valid. */
+    void close() {
+        openStatements = 0;
+        state = State.IDLE;
+        List.copyOf(connections.keySet()).forEach(this::leave);
+    }
+}
