@@ -184,14 +184,18 @@ enum MariaDbDialect implements Dialect {
         return transaction.query(sql, SequenceCheck.Values::of, table).get(0);
     }
 
-    /** Strings are read in their own character set. The text of a FLOAT has only six digits. */
+    /** Strings are read in their own character set. A FLOAT prints only six digits, and an ENUM's error value as ''. */
     @Override
     public String readExpression(Column column) {
         String name = quote(column.name());
         if (column.isBinary()) {
             return "CONVERT(" + name + " USING binary)";
         }
-        return "CAST(" + (column.type().equals("float") ? "CAST(" + name + " AS DOUBLE)" : name) + " AS CHAR)";
+        return switch (column.type()) {
+            case "float" -> "CAST(CAST(" + name + " AS DOUBLE) AS CHAR)";
+            case "enum" -> "IF(" + name + " = 0, 'not a label of this type', CAST(" + name + " AS CHAR))";
+            default -> "CAST(" + name + " AS CHAR)";
+        };
     }
 
     @Override
