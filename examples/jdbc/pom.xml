@@ -11,31 +11,50 @@
 
   <artifactId>clockwise-example-jdbc</artifactId>
   <name>Clockwise JDBC example</name>
-  <description>Reshards a table while it is in use: see docs/guides/resharding-a-database.md.</description>
+  <description>Reshards two tables while they are in use: see docs/guides/resharding-a-database.md.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- All tests of this module count as CPU-bound: none depends on a short timeout. -->
-    <cpuBound.tags>any() | none()</cpuBound.tags>
+    <!-- The JDBC URLs of four empty databases for the demo, separated by spaces. Without them, it runs on H2. -->
+    <urls/>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>
-      <artifactId>clockwise-core</artifactId>
+      <artifactId>clockwise-jdbc</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
     </dependency>
-    <!-- Only the demo and the tests name H2. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.3.232</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>runtime</scope>
     </dependency>
 
+    <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -70,9 +89,10 @@
                   <arguments>
                     <!-- The demo ends too soon to gain from the optimizing compiler. -->
                     <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-Durls=${urls}</argument>
                     <argument>-classpath</argument>
                     <classpath/>
-                    <argument>dev.clockwise.example.jdbc.demo.Demo</argument>
+                    <argument>dev.clockwise.example.jdbc.Demo</argument>
                   </arguments>
                 </configuration>
               </execution>

@@ -1,8 +1,5 @@
 /**
- * A sharded table that can be resharded while it is in use. Start with {@link dev.clockwise.example.jdbc.Resharder}.
- * The protocol and its assumptions are in docs/guides/resharding-a-database.md.
+ * Shards the tables of a small shop with {@code clockwise-jdbc}, and reshards them under traffic. See
+ * docs/guides/resharding-a-database.md.
  */
-@NullMarked
 package dev.clockwise.example.jdbc;
-
-import org.jspecify.annotations.NullMarked;
