@@ -63,7 +63,7 @@
               <legacyMode>true</legacyMode>
               <sourcepath>
                 ../library/core/src/main/java;../library/dialects/src/main/java;../library/topology/src/main/java;
-                ../library/imports/src/main/java;../library/spymemcached/src/main/java;
+                ../library/imports/src/main/java;../library/spymemcached/src/main/java;../library/jdbc/src/main/java;
                 ../redis/wire/src/main/java;../redis/router/src/main/java
               </sourcepath>
               <sourceFileExcludes>

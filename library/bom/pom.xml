@@ -44,6 +44,11 @@
       </dependency>
       <dependency>
         <groupId>dev.clockwise</groupId>
+        <artifactId>clockwise-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.clockwise</groupId>
         <artifactId>clockwise-wire</artifactId>
         <version>${project.version}</version>
       </dependency>
