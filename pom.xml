@@ -761,6 +761,7 @@
                   <include>src/test/java/**/*.java</include>
                   <include>model/*.java</include>
                   <include>examples/*/src/**/*.java</include>
+                  <include>jpa-application/src/**/*.java</include>
                 </includes>
                 <palantirJavaFormat>
                   <version>${palantir.version}</version>

@@ -51,6 +51,28 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- SpringJpaApplicationTest reshards from the test's own process. -->
+    <dependency>
+      <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- These only compile the applications here. Each test compiles them again in a project of their own. -->
     <dependency>
       <groupId>dev.clockwise</groupId>

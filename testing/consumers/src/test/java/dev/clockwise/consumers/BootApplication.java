@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
-/** A running fat jar of the Spring Boot example, and an HTTP client for it. Thread-safe. */
+/** A running fat jar of a Spring Boot application, and an HTTP client for it. Thread-safe. */
 final class BootApplication implements AutoCloseable {
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+    private static final Pattern STARTED = Pattern.compile("Started \\w+Application in ");
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -35,7 +37,8 @@ final class BootApplication implements AutoCloseable {
     }
 
     void awaitStarted() throws IOException {
-        await().atMost(START_TIMEOUT).until(() -> !process.isAlive() || log().contains("Started ExampleApplication"));
+        await().atMost(START_TIMEOUT)
+                .until(() -> !process.isAlive() || STARTED.matcher(log()).find());
         assertThat(process.isAlive()).as(log()).isTrue();
     }
 
@@ -45,6 +48,12 @@ final class BootApplication implements AutoCloseable {
 
     HttpResponse<String> get(String path) throws IOException, InterruptedException {
         return http.send(request(path).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    HttpResponse<String> post(String path) throws IOException, InterruptedException {
+        HttpRequest request =
+                request(path).POST(HttpRequest.BodyPublishers.noBody()).build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     /** Writes a key, and returns whether the write was acknowledged. */
