@@ -3,6 +3,7 @@ package dev.clockwise.jdbc;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,7 @@ record Catalog(Database database, List<Table> tables, List<Reference> references
         for (String name : names) {
             List<Column> own = columns.stream()
                     .filter(column -> column.table().equals(name))
+                    .sorted(Comparator.comparing(Column::name))
                     .toList();
             tables.add(rules.checkTable(name, own, newKeys.get(name)));
         }

@@ -2,6 +2,8 @@ package dev.clockwise.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -29,7 +31,7 @@ record Database(String id, DataSource dataSource, Dialect dialect, boolean autoC
         } catch (ShardingException e) {
             throw new ShardingException(describe(id, e), e);
         } catch (SQLException e) {
-            throw new SQLException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+            throw withId(id, e);
         }
     }
 
@@ -59,9 +61,18 @@ record Database(String id, DataSource dataSource, Dialect dialect, boolean autoC
 
     /** Returns a driver's exception with this database's ID, as a {@link ConflictException} if a retry may succeed. */
     SQLException translate(SQLException e) {
-        return dialect.isConflict(e)
-                ? new ConflictException(describe(id, e), e)
-                : new SQLException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+        return dialect.isConflict(e) ? new ConflictException(describe(id, e), e) : withId(id, e);
+    }
+
+    /** Keeps the types by which callers recognize a connection failure. A pool's timeout has no SQL state. */
+    private static SQLException withId(String id, SQLException e) {
+        if (e instanceof SQLTransientConnectionException) {
+            return new SQLTransientConnectionException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+        }
+        if (e instanceof SQLNonTransientConnectionException) {
+            return new SQLNonTransientConnectionException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+        }
+        return new SQLException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
     }
 
     private static String describe(String id, SQLException e) {

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Mover {
 
-    /** Keeps a handover within PostgreSQL's default lock table. */
-    private static final int MAX_BATCH_SLOTS = 128;
-
     private static final long MIN_LOCK_TIMEOUT_MILLIS = 25;
     private static final int MAX_OVERRUNS = 3;
 
@@ -31,9 +28,6 @@ final class Mover {
     private Backoff backoff;
     private String lastConflict = "";
     private long lockTimeoutMillis = MIN_LOCK_TIMEOUT_MILLIS;
-
-    /** The size of the next batch, as a multiple of what the expected rates allow. It follows the measured pauses. */
-    private double batchFactor = 0.25;
 
     Mover(Fleet fleet, Duration timeout, long maxRowsPerSecond, Consumer<Resharding.Progress> listener) {
         this.fleet = fleet;
@@ -50,6 +44,7 @@ final class Mover {
      */
     Resharding.Progress run(@Nullable Map<String, Integer> weights, Duration maxPause) throws SQLException {
         MovePlan plan = MovePlan.of(fleet, weights, maxPause);
+        BatchSizer sizer = new BatchSizer(plan, maxRowsPerSecond);
         backoff = new Backoff(timeout);
         while (true) {
             try {
@@ -61,8 +56,11 @@ final class Mover {
                                         + " this resharding after " + progress.movedSlots()
                                         + " slots; all rows remain available");
                     }
-                    plan = MovePlan.of(fleet, null, maxPause);
-                } else if (runRound(plan, state)) {
+                    MovePlan adopted = MovePlan.of(fleet, null, maxPause);
+                    // If yet another goal was stored meanwhile, the next round finds out whose it is.
+                    plan = adopted.goal().equals(state.goal()) ? adopted : plan;
+                    sizer = new BatchSizer(plan, maxRowsPerSecond);
+                } else if (runRound(plan, state, sizer)) {
                     return progress;
                 }
             } catch (MovePlan.OutdatedException e) {
@@ -75,7 +73,7 @@ final class Mover {
     }
 
     /** Returns whether the goal had been reached when the state was read. */
-    private boolean runRound(MovePlan plan, FleetState state) throws SQLException {
+    private boolean runRound(MovePlan plan, FleetState state, BatchSizer sizer) throws SQLException {
         for (Database database : fleet.databases(plan.goal().owners())) {
             if (!state.shards().containsKey(database.id())) {
                 ShardRecord.create(database, state.fleetId(), state.function(), state.owners());
@@ -94,7 +92,7 @@ final class Mover {
         }
         int movedBefore = progress.movedSlots();
         for (Map.Entry<MovePlan.Route, List<Integer>> route : routes.entrySet()) {
-            moveSlots(plan, route.getKey(), route.getValue());
+            moveSlots(plan, route.getKey(), route.getValue(), sizer);
         }
         if (progress.movedSlots() == movedBefore && !lastConflict.isEmpty()) {
             backoff.pause(progress.remainingSlots() + " slots could not be locked (" + lastConflict + "): end the long"
@@ -109,42 +107,25 @@ final class Mover {
     }
 
     /** Tries each slot once, in random order, so that two movers rarely want the same one. */
-    private void moveSlots(MovePlan plan, MovePlan.Route route, List<Integer> slots) throws SQLException {
+    private void moveSlots(MovePlan plan, MovePlan.Route route, List<Integer> slots, BatchSizer sizer)
+            throws SQLException {
         Collections.shuffle(slots, ThreadLocalRandom.current());
-        for (int start = 0, end; start < slots.size(); start = end) {
-            end = start + batchLength(plan, slots.subList(start, slots.size()));
-            List<Integer> batch = slots.subList(start, end);
+        while (!slots.isEmpty()) {
+            List<Integer> batch = sizer.next(slots);
             long startNanos = System.nanoTime();
-            long rows = tryHandover(plan, route, batch);
+            long rows = tryHandover(plan, route, batch, sizer);
+            batch.clear();
             Backoff.sleep(Duration.ofNanos((long) (rows * 1e9 / maxRowsPerSecond) - (System.nanoTime() - startNanos)));
         }
     }
 
-    /** Returns how many of the slots fit into the next batch, which is at least one. */
-    private int batchLength(MovePlan plan, List<Integer> slots) {
-        long nanos = 0;
-        long rows = 0;
-        int length = 0;
-        for (int slot : slots) {
-            nanos += plan.sizes().expectedNanos(slot) + plan.batchNanos() / MAX_BATCH_SLOTS;
-            rows += plan.sizes().rows(slot);
-            if (length > 0
-                    && (length == MAX_BATCH_SLOTS
-                            || nanos > batchFactor * plan.batchNanos()
-                            || rows > maxRowsPerSecond)) {
-                break;
-            }
-            length++;
-        }
-        return length;
-    }
-
     /** Returns the number of rows that have moved. */
-    private long tryHandover(MovePlan plan, MovePlan.Route route, List<Integer> batch) throws SQLException {
+    private long tryHandover(MovePlan plan, MovePlan.Route route, List<Integer> batch, BatchSizer sizer)
+            throws SQLException {
         try {
             Handover.Result result = Handover.run(plan, route.source(), route.target(), batch, lockTimeoutMillis);
             if (result.slots() > 0) {
-                resizeBatches((double) plan.batchNanos() / result.pause().toNanos());
+                sizer.onSuccess(batch, result.pause());
                 backoff = new Backoff(timeout);
                 lastConflict = "";
                 progress = progress.plus(result, batch.size());
@@ -161,12 +142,8 @@ final class Mover {
                         + plan.maxPause().toMillis() + " ms: index each foreign key, or allow more with withMaxPause");
             }
         }
-        resizeBatches(0.5);
+        sizer.onFailure();
         return 0;
-    }
-
-    private void resizeBatches(double ratio) {
-        batchFactor = Math.max(1.0 / MAX_BATCH_SLOTS, Math.min(8, batchFactor * Math.max(0.5, Math.min(1.5, ratio))));
     }
 
     /** Stores a goal under which no slot moves, and settles the handovers that were under way. */

@@ -60,30 +60,32 @@ record ShardRecord(String fleetId, SlotFunction function, Goal goal, List<SlotRe
 
     private static ShardRecord read(Transaction transaction) throws SQLException {
         Database database = transaction.database();
+        // The goal is read first, so that the slots are not from before it was stored.
+        String sql =
+                "SELECT shard_id, fleet_id, slot_function, slot_count, key_type, generation, goal FROM clockwise_shard";
+        Map.Entry<String, ShardRecord> stored = transaction
+                .query(sql, row -> Map.entry(row.getString(1), withoutSlots(row)))
+                .get(0);
+        requireId(database, stored.getKey());
+        ShardRecord shard = stored.getValue();
         // Most records are equal, and a large fleet has millions.
         Map<SlotRecord, SlotRecord> distinct = new HashMap<>();
         List<SlotRecord> slots = transaction.query(
                 SlotRecord.SELECT + " ORDER BY slot",
                 row -> distinct.computeIfAbsent(SlotRecord.of(row), first -> first));
-        String sql =
-                "SELECT shard_id, fleet_id, slot_function, slot_count, key_type, generation, goal FROM clockwise_shard";
-        Map.Entry<String, ShardRecord> stored = transaction
-                .query(sql, row -> Map.entry(row.getString(1), of(row, slots)))
-                .get(0);
-        requireId(database, stored.getKey());
-        if (slots.size() != stored.getValue().function.slotCount()) {
+        if (slots.size() != shard.function.slotCount()) {
             throw new ShardingException(database + ": clockwise_slot has " + slots.size() + " rows, but there are "
-                    + stored.getValue().function.slotCount() + " slots: restore the whole database");
+                    + shard.function.slotCount() + " slots: restore the whole database");
         }
-        return stored.getValue();
+        return new ShardRecord(shard.fleetId, shard.function, shard.goal, slots);
     }
 
-    private static ShardRecord of(ResultSet row, List<SlotRecord> slots) throws SQLException {
+    private static ShardRecord withoutSlots(ResultSet row) throws SQLException {
         SlotFunction function = new SlotFunction(
                 SlotFunction.Kind.valueOf(row.getString(3)), row.getInt(4), KeyType.valueOf(row.getString(5)));
         String owners = row.getString(7);
         Goal goal = new Goal(row.getLong(6), owners.isEmpty() ? List.of() : List.of(owners.split(",", -1)));
-        return new ShardRecord(row.getString(2), function, goal, slots);
+        return new ShardRecord(row.getString(2), function, goal, List.of());
     }
 
     static void requireId(Database database, String storedId) throws ShardingException {

@@ -55,10 +55,12 @@ final class SlotRows {
                 + (lock ? " FOR UPDATE" : "");
         Checksum checksum = Checksum.EMPTY;
         try (Transaction.Cursor cursor = transaction.open(sql, chunkRows)) {
-            for (List<@Nullable Object[]> chunk; !(chunk = cursor.next(chunkRows, this::values)).isEmpty(); ) {
+            List<@Nullable Object[]> chunk = cursor.next(chunkRows, this::values);
+            while (!chunk.isEmpty()) {
                 checksum = checksum.plus(new Checksum(
                         chunk.size(), chunk.stream().mapToLong(SlotRows::hash).sum()));
                 consumer.accept(chunk);
+                chunk = chunk.size() < chunkRows ? List.of() : cursor.next(chunkRows, this::values);
             }
         }
         return checksum;

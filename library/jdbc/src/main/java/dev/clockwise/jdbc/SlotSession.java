@@ -163,6 +163,8 @@ final class SlotSession {
     private Connection attach(Database database) throws SQLException {
         Connection connection = connections.get(database);
         if (connection == null) {
+            // Two sessions that each kept one pool's connection while they wait for the other's could deadlock.
+            List.copyOf(connections.keySet()).forEach(this::leave);
             connection = database.dataSource().getConnection();
             connections.put(database, connection);
             for (Setting setting : settings.values()) {

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A table that is sharded, or is about to be. */
+/**
+ * A table that is sharded, or is about to be.
+ *
+ * @param columns sorted by name, because checksums depend on their order
+ */
 record Table(String name, Column key, List<Column> columns) {
 
     /** Returns the columns that a copy reads and writes. The target computes the others. */

@@ -246,7 +246,9 @@ class HandoverFaultTest {
         moveAllToB();
 
         assertThat(writes.get(0).get()).isZero();
-        assertThatThrownBy(writes.get(1)::get).cause().hasMessageContaining("clockwise_");
+        assertThatThrownBy(writes.get(1)::get)
+                .cause()
+                .isInstanceOf(SQLException.class); // a foreign key error or a deadlock
         assertThat(databases.queryAll("SELECT id, visits FROM users")).containsExactly("1|0");
     }
 

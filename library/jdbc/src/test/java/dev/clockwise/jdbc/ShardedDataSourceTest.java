@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTransientConnectionException;
 import java.sql.SQLTransientException;
 import java.sql.Savepoint;
 import java.sql.Statement;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -206,6 +209,9 @@ class ShardedDataSourceTest {
                 assertThat(TestDatabases.query(connection, "SELECT id FROM users WHERE id = " + user))
                         .hasSize(1);
             }
+            assertThat(Stream.of("a", "b")
+                            .map(id -> databases.get(id).getHikariPoolMXBean().getActiveConnections()))
+                    .containsExactlyInAnyOrder(0, 1);
 
             connection.setAutoCommit(false);
             TestDatabases.query(connection, "SELECT 1");
@@ -227,6 +233,19 @@ class ShardedDataSourceTest {
             assertThatThrownBy(() -> connection.setSchema("other")).isInstanceOf(SQLFeatureNotSupportedException.class);
             assertThat(connection.createStatement().getConnection()).isSameAs(connection);
         }
+    }
+
+    @Test
+    void timeoutOfAPoolKeepsItsTypeAndNamesTheShard() throws Exception {
+        databases.start(Product.H2, 1, 1);
+        HikariDataSource pool = databases.pool(databases.get("a").getJdbcUrl(), config -> config.setMaximumPoolSize(1));
+        Shards shards = Shards.open(Map.of("a", pool));
+        databases.closeLater(pool.getConnection());
+        pool.setConnectionTimeout(250);
+
+        assertThatThrownBy(() -> TestDatabases.visit(shards, 1))
+                .isInstanceOf(SQLTransientConnectionException.class)
+                .hasMessageStartingWith("a: ");
     }
 
     @Test
