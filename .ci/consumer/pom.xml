@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>dev.clockwise</groupId>
+      <artifactId>clockwise-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-router</artifactId>
     </dependency>
     <dependency>
@@ -50,6 +54,12 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <version>6.1.3</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.3.232</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
