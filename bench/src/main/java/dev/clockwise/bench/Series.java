@@ -19,6 +19,10 @@ public final class Series {
         return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }
 
+    public double min() {
+        return Collections.min(values);
+    }
+
     public double max() {
         return Collections.max(values);
     }
