@@ -14,11 +14,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * source can crash and lose a commit that was already visible. Change a protocol rule in {@link Protocol} first.
  *
  * <p>The model assumes that each generation has only one goal, and that step 4 is the only commit that is visible before
- * it is durable. It does not model batches of slots, deadlocks or timeouts.
+ * it is durable. It does not model batches of slots, deadlocks or timeouts. It allows more orders of steps than the
+ * implementation, which takes the target's locks before step 2.
  *
- * <p>Two checks are not {@linkplain Rule rules}, because the others imply them. A target that owns the slot also has an
- * epoch that is not lower. A settler that has waited for the slot's row lock would not need to raise the epoch, because
- * the copy's mover has then left step 2, which it never repeats with the same epoch.
+ * <p>Three precautions are not {@linkplain Rule rules}, because removing one violates no invariant within these bounds:
+ * step 2 rechecks the epoch, step 3 requires a lower epoch, and a settler that has waited for the slot's row lock also
+ * raises the epoch. The first two would be necessary if step 3 could replace an earlier copy.
  */
 @Tag("cpu-bound")
 class HandoverModelTest {

@@ -63,6 +63,9 @@ final class ModelChecker {
         if (state.clientShard != NONE && state.slot(state.clientShard).row() != state.acknowledgedRow) {
             return "a client with the slot's lock does not see the acknowledged row";
         }
+        if (state.lostChangedCopy) {
+            return "a write to an incoming copy was lost";
+        }
         if (protocol.isQueryAccepted() && state.query.rows() != 1) {
             return "an accepted query sees the row " + state.query.rows() + " times";
         }
@@ -80,10 +83,11 @@ final class ModelChecker {
         if (owners.size() != 1) {
             return "settling would leave " + owners.size() + " owners";
         }
-        if (settled.slot(owners.get(0)).row() != state.acknowledgedRow) {
+        if (settled.slot(owners.get(0)).row() != settled.acknowledgedRow) {
             return "after settling, the owner would not have the acknowledged row";
         }
-        if (!settled.shardsWhere(slot -> slot.is(INCOMING)).isEmpty()) {
+        // A changed copy remains for an operator, while the owner serves the slot.
+        if (!settled.shardsWhere(slot -> slot.is(INCOMING) && !slot.changed()).isEmpty()) {
             return "an incoming copy cannot be settled";
         }
         return null;

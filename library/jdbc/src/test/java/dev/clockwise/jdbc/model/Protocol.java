@@ -51,6 +51,7 @@ final class Protocol {
         }
         for (int shard : state.liveShards()) {
             storeGoal(shard);
+            compareWithGoal(shard);
             startSettling(shard);
             crashOrFlush(shard);
             takeSnapshot(shard);
@@ -126,7 +127,7 @@ final class Protocol {
         if (slot.is(OWNED)
                 && !state.isLockedByMover(source)
                 && (state.clientShard != source || !has(Rule.CLIENT_LOCKS_SLOT))
-                && (slot.epoch() == sourceEpochBeforeCommit(mover.epoch()) || !has(Rule.SOURCE_RECHECKS_EPOCH))
+                && slot.epoch() == sourceEpochBeforeCommit(mover.epoch())
                 && (state.shards[source].generation() == mover.generation() || !has(Rule.SOURCE_CHECKS_GENERATION))) {
             step("mover " + id + ": step 2").movers[id] =
                     new Mover(Phase.COPY, mover.generation(), source, mover.target(), mover.epoch(), slot.row());
@@ -141,10 +142,11 @@ final class Protocol {
         int target = mover.target();
         if (target != state.droppedShard
                 && !state.isLockedByMover(target)
-                && !state.slot(target).is(OWNED)
-                && (state.slot(target).epoch() < mover.epoch() || !has(Rule.TARGET_REQUIRES_LOWER_EPOCH))
+                && (state.slot(target).is(AWAY) || !has(Rule.TARGET_REQUIRES_AWAY))
+                && state.slot(target).epoch() < mover.epoch()
                 && (state.shards[target].generation() == mover.generation() || !has(Rule.TARGET_CHECKS_GENERATION))) {
             State next = step("mover " + id + ": step 3");
+            next.lostChangedCopy |= state.slot(target).changed();
             next.commit(target, new Slot(INCOMING, mover.source(), mover.epoch(), mover.row()));
             next.movers[id] = mover.phase() == Phase.COPY ? mover.in(Phase.COMMIT) : null;
         }
@@ -161,6 +163,7 @@ final class Protocol {
     private void promote(State next, int target, int epoch) {
         Slot slot = next.slot(target);
         if (slot.is(INCOMING) && (slot.epoch() == epoch || !has(Rule.PROMOTION_MATCHES_EPOCH))) {
+            next.acknowledgedRow = slot.changed() ? slot.row() : next.acknowledgedRow;
             next.commit(target, new Slot(OWNED, NONE, slot.epoch(), slot.row()));
         }
     }
@@ -208,7 +211,10 @@ final class Protocol {
             case ASK_SOURCE -> askSource(next, settler);
             case PROMOTE -> promote(next, settler.target(), settler.epoch());
             case DISCARD -> {
-                if (copy.is(INCOMING) && (copy.epoch() == settler.epoch() || !has(Rule.DISCARD_MATCHES_EPOCH))) {
+                if (copy.is(INCOMING)
+                        && (copy.epoch() == settler.epoch() || !has(Rule.DISCARD_MATCHES_EPOCH))
+                        && (!copy.changed() || !has(Rule.DISCARD_REQUIRES_UNCHANGED))) {
+                    next.lostChangedCopy |= copy.changed();
                     next.commit(settler.target(), new Slot(AWAY, copy.peer(), copy.epoch(), NO_ROW));
                 }
             }
@@ -277,6 +283,19 @@ final class Protocol {
         }
     }
 
+    /** The last resharding reads the shards one after another, while other processes may still store its goal. */
+    private void compareWithGoal(int shard) {
+        Goal goal = scenario.goal(scenario.lastGeneration());
+        Slot slot = state.slot(shard);
+        if (shard != goal.unknownShard()
+                && (state.shards[shard].generation() == scenario.lastGeneration()
+                        || !has(Rule.GENERATION_IS_READ_FIRST))
+                && slot.is(OWNED) == (shard == goal.owner())
+                && (!slot.is(INCOMING) || !has(Rule.FINISH_REQUIRES_NO_INCOMING))) {
+            step("the resharding finds " + name(shard) + " " + slot.status()).shardsAtGoal |= 1 << shard;
+        }
+    }
+
     private void finishOrDrop() {
         Goal goal = scenario.goal(scenario.lastGeneration());
         List<Integer> known = knownShards(scenario.lastGeneration());
@@ -284,7 +303,7 @@ final class Protocol {
             boolean incoming =
                     known.stream().anyMatch(shard -> state.slot(shard).is(INCOMING));
             if (isStored(scenario.lastGeneration())
-                    && state.slot(goal.owner()).is(OWNED)
+                    && Integer.bitCount(state.shardsAtGoal) == known.size()
                     && (!incoming || !has(Rule.FINISH_REQUIRES_NO_INCOMING))) {
                 step("the resharding finishes").finished = true;
             }
@@ -325,7 +344,6 @@ final class Protocol {
         boolean inserts = slot.row() == NO_ROW;
         if (state.writes + (state.clientShard == NONE ? 0 : 1) < scenario.maxWrites
                 && !slot.is(AWAY)
-                && !(slot.is(INCOMING) && has(Rule.INCOMING_COPY_IS_READ_ONLY))
                 && !(state.isLockedByMover(shard)
                         && has(inserts ? Rule.SOURCE_LOCKS_PRESENCE : Rule.SOURCE_LOCKS_ROWS))) {
             write(
@@ -338,7 +356,7 @@ final class Protocol {
     private State write(String description, int shard, int row) {
         State next = step(description);
         next.commit(shard, state.slot(shard).withRow(row));
-        next.acknowledgedRow = row;
+        next.acknowledgedRow = state.slot(shard).is(INCOMING) ? state.acknowledgedRow : row;
         next.writes++;
         return next;
     }

@@ -23,18 +23,26 @@ final class State {
         AWAY
     }
 
-    /** The slot in one database. The presence row exists unless the slot is away. */
-    record Slot(Status status, int peer, int epoch, int row) {
+    /**
+     * The slot in one database. The presence row exists unless the slot is away.
+     *
+     * @param changed whether it is an incoming copy to which an unlocked writer has written
+     */
+    record Slot(Status status, int peer, int epoch, int row, boolean changed) {
+        Slot(Status status, int peer, int epoch, int row) {
+            this(status, peer, epoch, row, false);
+        }
+
         boolean is(Status expected) {
             return status == expected;
         }
 
         Slot withEpoch(int newEpoch) {
-            return new Slot(status, peer, newEpoch, row);
+            return new Slot(status, peer, newEpoch, row, changed);
         }
 
         Slot withRow(int newRow) {
-            return new Slot(status, peer, epoch, newRow);
+            return new Slot(status, peer, epoch, newRow, status == Status.INCOMING);
         }
     }
 
@@ -83,8 +91,13 @@ final class State {
     Query query = new Query(0, 0, 0, 0);
     /** The shard on which the client with the slot's lock has an open transaction. */
     int clientShard = NONE;
-    /** The row's value according to the acknowledged writes. */
+    /** The row's value according to the acknowledged writes. A write to a copy counts once the copy is promoted. */
     int acknowledgedRow = 1;
+
+    /** Whether a changed copy was discarded or replaced. */
+    boolean lostChangedCopy;
+    /** The shards on which the last resharding has found what its goal requires, as a bit set. */
+    int shardsAtGoal;
 
     int writes;
     int handovers;
@@ -107,6 +120,8 @@ final class State {
         copy.query = query;
         copy.clientShard = clientShard;
         copy.acknowledgedRow = acknowledgedRow;
+        copy.lostChangedCopy = lostChangedCopy;
+        copy.shardsAtGoal = shardsAtGoal;
         copy.writes = writes;
         copy.handovers = handovers;
         copy.finished = finished;
@@ -126,6 +141,8 @@ final class State {
                 query,
                 clientShard,
                 acknowledgedRow,
+                lostChangedCopy,
+                shardsAtGoal,
                 writes,
                 handovers,
                 finished,
