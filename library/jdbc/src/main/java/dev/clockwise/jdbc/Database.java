@@ -37,7 +37,7 @@ record Database(String id, DataSource dataSource, Dialect dialect, boolean autoC
 
     /** Begins a transaction that only reads, without a time limit. */
     Transaction beginRead() throws SQLException {
-        return new Transaction(this, Connection.TRANSACTION_READ_COMMITTED, Dialect.Settings.NONE);
+        return new Transaction(this, Connection.TRANSACTION_READ_COMMITTED, dialect.readSettings());
     }
 
     /** Begins a read-only transaction whose statements all see the snapshot of the first. */

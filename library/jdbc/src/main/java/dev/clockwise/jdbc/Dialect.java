@@ -74,7 +74,10 @@ interface Dialect {
         return new Settings("", "SET TRANSACTION READ ONLY", "");
     }
 
-    /** Returns settings that make commits durable and text conversions exact, and limit statements and idle time. */
+    /** Returns settings under which values and definitions have the same, exact text in every session. */
+    Settings readSettings();
+
+    /** Returns the {@link #readSettings}, and others that make commits durable, and limit statements and idle time. */
     Settings writeSettings(long statementTimeoutMillis);
 
     /** Returns whether the exception reports a lock or statement timeout, a deadlock or a serialization failure. */

@@ -43,6 +43,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public Settings readSettings() {
+        return Settings.NONE;
+    }
+
+    @Override
     public Settings writeSettings(long statementTimeoutMillis) {
         return Settings.NONE;
     }

@@ -2,6 +2,7 @@ package dev.clockwise.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,10 @@ enum MariaDbDialect implements Dialect {
 
     /** A record that changed after the snapshot, a lock wait timeout, a deadlock and a statement timeout. */
     private static final Set<Integer> CONFLICT_CODES = Set.of(1020, 1205, 1213, 1969);
+
+    /** This SQL mode accepts every stored value, such as a zero date. The comparison finds any that it changes. */
+    private static final Map<String, Object> TEXT_VARIABLES =
+            Map.of("sql_mode", "'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'", "time_zone", "'+00:00'");
 
     @Override
     public String quote(String identifier) {
@@ -47,28 +52,26 @@ enum MariaDbDialect implements Dialect {
     }
 
     @Override
+    public Settings readSettings() {
+        return sessionSettings(TEXT_VARIABLES);
+    }
+
+    @Override
     public Settings writeSettings(long statementTimeoutMillis) {
-        // This SQL mode accepts every stored value, such as a zero date. The comparison finds any that it changes.
         long idleSeconds = statementTimeoutMillis / 1000 + 3;
-        Map<String, Object> variables = Map.of(
-                "sql_mode",
-                "'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'",
-                "time_zone",
-                "'+00:00'",
-                "foreign_key_checks",
-                1,
-                "unique_checks",
-                1,
-                "max_statement_time",
-                statementTimeoutMillis / 1000.0,
-                "innodb_lock_wait_timeout",
-                1,
-                "idle_transaction_timeout",
-                idleSeconds,
-                "net_read_timeout",
-                idleSeconds,
-                "net_write_timeout",
-                idleSeconds);
+        Map<String, Object> variables = new HashMap<>(TEXT_VARIABLES);
+        variables.put("foreign_key_checks", 1);
+        variables.put("unique_checks", 1);
+        variables.put("max_statement_time", statementTimeoutMillis / 1000.0);
+        variables.put("innodb_lock_wait_timeout", 1);
+        variables.put("idle_transaction_timeout", idleSeconds);
+        variables.put("net_read_timeout", idleSeconds);
+        variables.put("net_write_timeout", idleSeconds);
+        return sessionSettings(variables);
+    }
+
+    /** Keeps the earlier values in user variables. */
+    private static Settings sessionSettings(Map<String, Object> variables) {
         StringJoiner change = new StringJoiner(", ", "SET ", "");
         StringJoiner restore = new StringJoiner(", ", "SET ", "");
         variables.forEach((name, value) -> {
@@ -116,8 +119,8 @@ enum MariaDbDialect implements Dialect {
         return """
             SELECT TABLE_NAME, COLUMN_NAME, DATA_TYPE, CONCAT_WS(' ', COLUMN_TYPE, COLLATION_NAME), IS_NULLABLE = 'YES',
               GENERATION_EXPRESSION,
-              LOCATE(CONCAT('`', REPLACE(COLUMN_NAME, '`', '``'), '`'), REPLACE(MAX(
-                IF(COLUMN_NAME = 'clockwise_slot', GENERATION_EXPRESSION, '')) OVER (PARTITION BY TABLE_NAME), '"', '`')) > 0,
+              LOCATE(CONCAT('`', REPLACE(COLUMN_NAME, '`', '``'), '`'), MAX(
+                IF(COLUMN_NAME = 'clockwise_slot', GENERATION_EXPRESSION, '')) OVER (PARTITION BY TABLE_NAME)) > 0,
               IF(LOCATE('auto_increment', EXTRA) > 0, 'AUTO_INCREMENT', NULL),
               CASE WHEN DATA_TYPE RLIKE 'int$' AND NOT COLUMN_TYPE RLIKE 'zerofill|point' THEN 'INTEGER'
                 WHEN DATA_TYPE = 'uuid' THEN 'UUID'

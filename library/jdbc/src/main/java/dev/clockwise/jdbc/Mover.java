@@ -25,8 +25,10 @@ final class Mover {
     private final Consumer<Resharding.Progress> listener;
     private final Map<Integer, Integer> overrunsBySlot = new HashMap<>();
     private Resharding.Progress progress = new Resharding.Progress(0, 0, 0, Duration.ZERO);
+
+    /** Starts again whenever a slot has moved. */
     private Backoff backoff;
-    private String lastConflict = "";
+
     private long lockTimeoutMillis = MIN_LOCK_TIMEOUT_MILLIS;
 
     Mover(Fleet fleet, Duration timeout, long maxRowsPerSecond, Consumer<Resharding.Progress> listener) {
@@ -85,23 +87,23 @@ final class Mover {
             fleet.publish(plan.goal(), fleet.readRecords());
             return false;
         }
-        progress = progress.withRemaining(state.slotsToMove(plan.goal()).size());
+        int remaining = state.slotsToMove(plan.goal()).size();
+        if (remaining < progress.remainingSlots()) {
+            backoff = new Backoff(timeout); // another mover has made progress
+        }
+        progress = progress.withRemaining(remaining);
         settle(fleet, state);
         if (routes.isEmpty()) {
             return state.incoming().isEmpty() && isDurablySettled(fleet, state);
         }
-        int movedBefore = progress.movedSlots();
         for (Map.Entry<MovePlan.Route, List<Integer>> route : routes.entrySet()) {
             moveSlots(plan, route.getKey(), route.getValue(), sizer);
         }
-        if (progress.movedSlots() == movedBefore && !lastConflict.isEmpty()) {
-            backoff.pause(progress.remainingSlots() + " slots could not be locked (" + lastConflict + "): end the long"
-                    + " transactions there, or allow a longer pause, and run the resharding again");
+        if (progress.remainingSlots() == remaining && backoff.retries() > 0) {
             // Clients have waited behind each attempt, so they get a longer time without one.
             Backoff.sleep(Duration.ofMillis(4 * lockTimeoutMillis));
-            lockTimeoutMillis = Math.max(
-                    MIN_LOCK_TIMEOUT_MILLIS,
-                    Math.min(2 * lockTimeoutMillis, plan.maxPause().toMillis() / 2));
+            long limitMillis = Math.max(MIN_LOCK_TIMEOUT_MILLIS, plan.maxPause().toMillis() / 2);
+            lockTimeoutMillis = Math.min(2 * lockTimeoutMillis, limitMillis);
         }
         return false;
     }
@@ -112,38 +114,37 @@ final class Mover {
         Collections.shuffle(slots, ThreadLocalRandom.current());
         while (!slots.isEmpty()) {
             List<Integer> batch = sizer.next(slots);
-            long startNanos = System.nanoTime();
-            long rows = tryHandover(plan, route, batch, sizer);
+            try {
+                move(plan, route, batch, sizer);
+            } catch (ConflictException e) {
+                sizer.onFailure();
+                backoff.pause("slots could not be locked (" + e.getMessage() + "): end the long transactions there, or"
+                        + " allow a longer pause, and run the resharding again");
+            } catch (Handover.PauseExceededException e) {
+                sizer.onFailure();
+                if (batch.size() == 1 && overrunsBySlot.merge(batch.get(0), 1, Integer::sum) == MAX_OVERRUNS) {
+                    throw new ShardingException("slot " + batch.get(0) + " stays at " + route.source()
+                            + ", because moving its rows of "
+                            + String.join(", ", plan.catalog().names())
+                            + " took longer than " + plan.maxPause().toMillis()
+                            + " ms: index each foreign key, or allow more with withMaxPause");
+                }
+            }
             batch.clear();
-            Backoff.sleep(Duration.ofNanos((long) (rows * 1e9 / maxRowsPerSecond) - (System.nanoTime() - startNanos)));
         }
     }
 
-    /** Returns the number of rows that have moved. */
-    private long tryHandover(MovePlan plan, MovePlan.Route route, List<Integer> batch, BatchSizer sizer)
-            throws SQLException {
-        try {
-            Handover.Result result = Handover.run(plan, route.source(), route.target(), batch, lockTimeoutMillis);
-            if (result.slots() > 0) {
-                sizer.onSuccess(batch, result.pause());
-                backoff = new Backoff(timeout);
-                lastConflict = "";
-                progress = progress.plus(result, batch.size());
-                listener.accept(progress);
-            }
-            return result.rows();
-        } catch (ConflictException e) {
-            lastConflict = String.valueOf(e.getMessage());
-        } catch (Handover.PauseExceededException e) {
-            if (batch.size() == 1 && overrunsBySlot.merge(batch.get(0), 1, Integer::sum) == MAX_OVERRUNS) {
-                throw new ShardingException("slot " + batch.get(0) + " stays at " + route.source()
-                        + ", because moving its"
-                        + " rows of " + String.join(", ", plan.catalog().names()) + " took longer than "
-                        + plan.maxPause().toMillis() + " ms: index each foreign key, or allow more with withMaxPause");
-            }
+    private void move(MovePlan plan, MovePlan.Route route, List<Integer> batch, BatchSizer sizer) throws SQLException {
+        long startNanos = System.nanoTime();
+        Handover.Result result = Handover.run(plan, route.source(), route.target(), batch, lockTimeoutMillis);
+        if (result.slots() > 0) {
+            sizer.onSuccess(batch, result.pause());
+            progress = progress.plus(result, batch.size());
+            listener.accept(progress);
+            long dueNanos = (long) (result.rows() * 1e9 / maxRowsPerSecond);
+            Backoff.sleep(Duration.ofNanos(dueNanos - (System.nanoTime() - startNanos)));
+            backoff = new Backoff(timeout);
         }
-        sizer.onFailure();
-        return 0;
     }
 
     /** Stores a goal under which no slot moves, and settles the handovers that were under way. */

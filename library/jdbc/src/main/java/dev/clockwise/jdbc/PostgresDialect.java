@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +30,13 @@ enum PostgresDialect implements Dialect {
     private static final String TRY_LOCK_SLOT =
             "SELECT pg_try_advisory_xact_lock_shared(" + LOCK_SPACE + ", ?); " + SlotRecord.SELECT + " WHERE slot = ?";
 
+    /** A lock wait of the mover ends before deadlock detection would abort an application's transaction instead. */
+    private static final String LOCK_TIMEOUT = "SET LOCAL lock_timeout = 500;";
+
+    private static final String TEXT_SETTINGS = """
+        SET LOCAL TimeZone = 'UTC'; SET LOCAL IntervalStyle = iso_8601; SET LOCAL lc_monetary = 'C'; SET LOCAL jit = off;
+        SET LOCAL extra_float_digits = 3; SET LOCAL bytea_output = hex; SET LOCAL xmloption = content;""";
+
     @Override
     public String quoteTable(String name) {
         return name; // a regclass prints as a quoted name
@@ -52,21 +60,20 @@ enum PostgresDialect implements Dialect {
     }
 
     @Override
+    public Settings readSettings() {
+        return new Settings("", TEXT_SETTINGS, "");
+    }
+
+    @Override
     public Settings writeSettings(long statementTimeoutMillis) {
-        // A lock wait ends before deadlock detection would abort an application's transaction instead. The TCP timeout
-        // covers a process that stops reading a result. The planner's statistics do not reflect a move.
+        // The TCP timeout covers a process that stops reading a result. The planner's statistics do not reflect a move.
         long idleMillis = statementTimeoutMillis + 3000;
+        String settings = TEXT_SETTINGS + LOCK_TIMEOUT + """
+            SET LOCAL statement_timeout = %s; SET LOCAL idle_in_transaction_session_timeout = %s;
+            SET LOCAL tcp_user_timeout = %s; SET LOCAL enable_seqscan = off; SET CONSTRAINTS ALL DEFERRED;
+            SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') <> 'remote_apply'""";
         return new Settings(
-                "",
-                "SET LOCAL statement_timeout = " + statementTimeoutMillis + "; SET LOCAL lock_timeout = 500;"
-                        + " SET LOCAL idle_in_transaction_session_timeout = " + idleMillis + ";"
-                        + " SET LOCAL tcp_user_timeout = " + idleMillis + ";"
-                        + " SET LOCAL enable_seqscan = off; SET LOCAL jit = off; SET CONSTRAINTS ALL DEFERRED;"
-                        + " SET LOCAL TimeZone = 'UTC'; SET LOCAL IntervalStyle = iso_8601; SET LOCAL lc_monetary = 'C';"
-                        + " SET LOCAL extra_float_digits = 3; SET LOCAL bytea_output = hex; SET LOCAL xmloption = content;"
-                        + " SELECT set_config('synchronous_commit', 'on', true)"
-                        + " WHERE current_setting('synchronous_commit') <> 'remote_apply'",
-                "");
+                "", String.format(Locale.ROOT, settings, statementTimeoutMillis, idleMillis, idleMillis), "");
     }
 
     @Override
@@ -97,7 +104,7 @@ enum PostgresDialect implements Dialect {
         transaction.update("SELECT set_config('clockwise.timeout', current_setting('statement_timeout'), true);"
                 + " SET LOCAL statement_timeout = " + timeoutMillis + "; SET LOCAL lock_timeout = 0;"
                 + " SELECT pg_advisory_xact_lock(" + LOCK_SPACE + ", slot)"
-                + " FROM unnest(ARRAY[" + Transaction.literals(slots) + "]) slot; SET LOCAL lock_timeout = 500;"
+                + " FROM unnest(ARRAY[" + Transaction.literals(slots) + "]) slot; " + LOCK_TIMEOUT
                 + " SELECT set_config('statement_timeout', current_setting('clockwise.timeout'), true)");
         return SlotRecord.query(transaction, SlotRecord.select(slots) + " FOR UPDATE");
     }

@@ -6,8 +6,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -65,30 +68,40 @@ public record ShardStatus(List<Shard> shards, List<Handover> handovers, int slot
 
     @Override
     public String toString() {
-        int width = shards.stream().mapToInt(shard -> shard.id().length()).max().orElse(1);
+        Set<String> tables = new TreeSet<>();
+        shards.forEach(shard -> tables.addAll(shard.rows().keySet()));
+        int idWidth = shards.stream().mapToInt(shard -> shard.id().length()).reduce("shard".length(), Math::max);
         StringJoiner lines = new StringJoiner("\n");
+        lines.add(formatRow("shard", idWidth, "slots", tables, table -> table));
         for (Shard shard : shards) {
-            String rows = shard.rows().entrySet().stream()
-                    .map(table -> String.format(Locale.ROOT, "  %s: %,d", table.getKey(), table.getValue()))
-                    .collect(Collectors.joining());
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "%s  %,5d slots%s",
-                    shard.id() + " ".repeat(width - shard.id().length()),
-                    shard.slots(),
-                    rows));
+            lines.add(formatRow(
+                    shard.id(),
+                    idWidth,
+                    format(shard.slots()),
+                    tables,
+                    table -> format(shard.rows().getOrDefault(table, 0L))));
         }
         for (Handover handover : handovers) {
             lines.add("handover of " + handover.slots() + " slots from " + handover.source() + " to "
                     + handover.target() + (handover.committed() ? ": committed" : ": not committed"));
         }
         if (slotsToMove > 0 || !handovers.isEmpty()) {
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "resharding unfinished, %,d slots to move: if no process is running it,"
-                            + " call unfinishedResharding() or cancelResharding()",
-                    slotsToMove));
+            lines.add("resharding unfinished, " + format(slotsToMove)
+                    + " slots to move: if no process is running it, resume or cancel it");
         }
         return lines.toString();
+    }
+
+    private static String formatRow(
+            String id, int idWidth, String slots, Set<String> tables, Function<String, String> cell) {
+        return String.format(Locale.ROOT, "%-" + idWidth + "s  %5s", id, slots)
+                + tables.stream()
+                        .map(table -> String.format(
+                                Locale.ROOT, "  %" + Math.max(11, table.length()) + "s", cell.apply(table)))
+                        .collect(Collectors.joining());
+    }
+
+    private static String format(long number) {
+        return String.format(Locale.ROOT, "%,d", number);
     }
 }

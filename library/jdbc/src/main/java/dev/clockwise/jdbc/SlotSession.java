@@ -59,6 +59,7 @@ final class SlotSession {
             try {
                 return attach(database);
             } catch (SQLException e) {
+                leave(database);
                 if (!router.askOthers(slot, database)) {
                     throw database.translate(e);
                 }
@@ -73,7 +74,7 @@ final class SlotSession {
         if (state == State.IDLE) {
             if (!hasKey) {
                 throw new ShardingException("this connection has no sharding key, so it cannot run statements: set the"
-                        + " key first, or use Shards.onEveryShard");
+                        + " key first, use Shards.onEveryShard, or run migrations on each shard's own DataSource");
             }
             lockAtOwner();
         } else if (state == State.FAILED) {

@@ -65,7 +65,10 @@ class AdoptionTest {
                         .adopt(databases.sources("a", "b"))
                         .status()
                         .toString())
-                .isEqualTo("a      0 slots  ORDERS: 0  USERS: 0\nb  4,096 slots  ORDERS: 1,200  USERS: 1,200");
+                .isEqualTo("""
+                    shard  slots       ORDERS        USERS
+                    a          0            0            0
+                    b      4,096        1,200        1,200""");
         assertThatThrownBy(Shards.open(databases.sources()).reshard(TestDatabases.evenly("b", "c"))::run)
                 .hasMessageStartingWith("the new shard c has rows in USERS");
     }

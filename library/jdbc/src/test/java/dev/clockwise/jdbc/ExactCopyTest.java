@@ -31,7 +31,7 @@ class ExactCopyTest {
                 "CREATE TYPE mood AS ENUM ('sad', 'it''s ok'); CREATE TYPE pair AS (n INT, s TEXT)");
         assertCopiedExactly(
                 """
-                timestamptz = '2024-03-31 02:30:00.123456+02' ; 'infinity' ; '0044-03-15 12:00 BC'
+                timestamptz CHECK (c0 <> '2000-01-01 00:00+00') = '2024-03-31 02:30:00.123456+02' ; 'infinity' ; '0044-03-15 12:00 BC'
                 timestamp = '2024-03-31 02:30:00.000001' ; '294276-12-31'
                 timetz = '24:00:00-15:59'
                 interval = '-1 year 2 days -00:00:00.000001' ; '1 mon -30 days'

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -81,8 +82,8 @@ class OutdatedProcessTest {
 
     @ParameterizedTest
     @CsvSource({"a, a has an outdated copy of slot", "b, b lacks slot"})
-    void databaseRestoredFromBeforeAReshardingIsRefused(
-            String id, String message, @org.junit.jupiter.api.io.TempDir Path folder) throws Exception {
+    void databaseRestoredFromBeforeAReshardingIsRefused(String id, String message, @TempDir Path folder)
+            throws Exception {
         Shards shards = databases.start(Product.H2, 2, 50);
         Path backup = folder.resolve("backup.sql");
         databases.execute(id, "SCRIPT TO '" + backup + "'");

@@ -21,6 +21,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -199,8 +200,7 @@ class ReshardingTest {
 
     @OnServers
     @Tag("long")
-    void slotThatIsLargerThanTheHeapMoves(Product product, @org.junit.jupiter.api.io.TempDir Path folder)
-            throws Exception {
+    void slotThatIsLargerThanTheHeapMoves(Product product, @TempDir Path folder) throws Exception {
         databases.start(product, 2, 1);
         for (String id : List.of("a", "b")) {
             databases.execute(

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -225,7 +226,7 @@ class ShardedDataSourceTest {
     void callsThatWouldBypassTheCheckAreRefused() throws Exception {
         Shards shards = databases.start(Product.H2, 1, 1);
         try (Connection connection = TestDatabases.connect(shards, 1)) {
-            assertThatThrownBy(() -> connection.unwrap(org.h2.jdbc.JdbcConnection.class))
+            assertThatThrownBy(() -> connection.unwrap(JdbcConnection.class))
                     .hasMessageContaining("needs a transaction");
             assertThatThrownBy(
                             () -> connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE))
