@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One attempt to move a batch of slots from their owner to another shard. If it fails or its process dies at any point,
  * {@link IncomingSlots#settle} leaves each slot with one owner. {@code docs/formats/sql-shards-v1.md} has the steps, and
- * {@code HandoverModelTest} shows that each rule is needed. Not thread-safe.
+ * {@code HandoverModelTest} checks them. Not thread-safe.
  */
 final class Handover {
 
@@ -84,7 +84,7 @@ final class Handover {
         return new Result(slots.size(), rows.rows(), pause());
     }
 
-    /** Step 1. A mover that has lost its source connection then cannot overwrite the copy of a later attempt. */
+    /** Step 1. The committed epoch tells this attempt's copy from any other, whatever happens to the mover later. */
     private void raiseEpoch() throws SQLException {
         Map<Integer, SlotRecord> records = source.dialect().lockSlots(source, slots, lockTimeoutMillis);
         slots = SlotRecord.slotsWhere(records, SlotRecord::isOwned);
