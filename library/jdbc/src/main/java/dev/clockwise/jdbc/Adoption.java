@@ -36,7 +36,7 @@ record Adoption(Fleet fleet, SlotFunction function, List<String> moduloShards) {
         Backoff backoff = new Backoff(Shards.DEFAULT_TIMEOUT);
         while (true) {
             try {
-                createShards(contents);
+                createShards(catalog, contents);
                 return;
             } catch (ConflictException e) {
                 backoff.pause("another process holds a lock (" + e.getMessage() + "): adopt the databases again");
@@ -44,7 +44,7 @@ record Adoption(Fleet fleet, SlotFunction function, List<String> moduloShards) {
         }
     }
 
-    private void createShards(List<Contents> contents) throws SQLException {
+    private void createShards(Catalog catalog, List<Contents> contents) throws SQLException {
         Map<String, ShardRecord> records = fleet.readRecords();
         Goal goal = FleetState.latestGoal(records);
         if (goal.generation() > 0) {
@@ -54,8 +54,8 @@ record Adoption(Fleet fleet, SlotFunction function, List<String> moduloShards) {
         List<String> owners = begun.isPresent()
                 ? begun.get().slots().stream().map(SlotRecord::peer).toList()
                 : initialOwners(contents);
-        fleet.databases(owners); // refuses an owner without a data source
         requireRowsAtOwners(contents, owners);
+        SequenceCheck.check(fleet.databases(owners), catalog.names());
         String fleetId = begun.map(ShardRecord::fleetId)
                 .orElseGet(() -> UUID.randomUUID().toString());
         // Of several processes, the one that creates the first shard decides.

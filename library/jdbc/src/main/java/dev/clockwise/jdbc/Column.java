@@ -9,12 +9,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the name of its type, as the dialect needs it for copying
  * @param definition its type and collation, to compare between shards
- * @param expression how the database computes it, or null if it is stored
+ * @param expression how the database computes it, or null if it is written
  * @param isKey whether the table's slot is computed from it
  * @param sequence the name of the sequence that fills it, or null
  * @param keyType null if it cannot be a key, because SQL and Java could disagree on equal values or their text
  * @param isBinary whether it is copied as bytes, and not as text
  * @param canBeLarge whether a value can have more than a few hundred bytes
+ * @param isVirtual whether it is computed on each read
  */
 record Column(
         String table,
@@ -28,7 +29,8 @@ record Column(
         @Nullable KeyType keyType,
         boolean isCopyable,
         boolean isBinary,
-        boolean canBeLarge) {
+        boolean canBeLarge,
+        boolean isVirtual) {
 
     /** Reads a row of {@link Dialect#columnsQuery}, which has the components in order. */
     static Column of(ResultSet row) throws SQLException {
@@ -45,7 +47,8 @@ record Column(
                 keyType == null ? null : KeyType.valueOf(keyType),
                 row.getBoolean(10),
                 row.getBoolean(11),
-                row.getBoolean(12));
+                row.getBoolean(12),
+                row.getBoolean(13));
     }
 
     boolean isSlot() {

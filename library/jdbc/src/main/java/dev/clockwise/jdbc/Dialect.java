@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,11 @@ interface Dialect {
     /** Returns whether the exception reports a lock or statement timeout, a deadlock or a serialization failure. */
     boolean isConflict(SQLException e);
 
+    /** Returns whether the exception reports that the database has rolled back the transaction. */
+    default boolean abortsTransaction(SQLException e) {
+        return String.valueOf(e.getSQLState()).startsWith("40");
+    }
+
     /**
      * Takes a slot's lock for an application's transaction without waiting, and then reads the slot's record.
      *
@@ -97,6 +103,9 @@ interface Dialect {
 
     /** Reads the generation, and keeps others from changing it until the transaction ends. */
     long lockGeneration(Transaction transaction) throws SQLException;
+
+    /** Runs the constraint checks that would otherwise wait for the commit. */
+    default void checkDeferredConstraints(Transaction transaction) throws SQLException {}
 
     // The catalog. A query with %s takes table names as parameters there. Catalog defines the result columns.
 
@@ -118,18 +127,29 @@ interface Dialect {
 
     // Copying
 
+    /** Returns the clauses that select a quoted table's rows of some slots. They must lock no other row. */
+    default String fromSlots(String table, String slotColumn, Collection<Integer> slots) {
+        return " FROM " + table + " WHERE " + slotColumn + " IN (" + Transaction.literals(slots) + ")";
+    }
+
+    default String deleteSlots(String table, String slotColumn, Collection<Integer> slots) {
+        return "DELETE" + fromSlots(table, slotColumn, slots);
+    }
+
     /** Returns an expression for a column's exact value: bytes if {@link Column#isBinary}, and otherwise text. */
     String readExpression(Column column);
 
-    /** Inserts rows that were read with {@link #readExpression}. */
+    /** Inserts rows whose first values are those of the written columns, read with {@link #readExpression}. */
     void insert(Transaction transaction, Table table, List<@Nullable Object[]> rows) throws SQLException;
 
     /** Inserts rows with one statement, for databases that convert text and bytes to a column's type. */
-    static void insertValues(Transaction transaction, String insertInto, List<@Nullable Object[]> rows)
+    static void insertValues(Transaction transaction, String insertInto, int columns, List<@Nullable Object[]> rows)
             throws SQLException {
-        String row = "(" + Transaction.markers(rows.get(0).length) + ")";
+        String row = "(" + Transaction.markers(columns) + ")";
         transaction.update(
                 insertInto + " VALUES " + String.join(",", Collections.nCopies(rows.size(), row)),
-                rows.stream().flatMap(Arrays::stream).toArray());
+                rows.stream()
+                        .flatMap(values -> Arrays.stream(values, 0, columns))
+                        .toArray());
     }
 }

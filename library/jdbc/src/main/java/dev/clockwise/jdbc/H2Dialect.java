@@ -91,7 +91,7 @@ enum H2Dialect implements Dialect {
               CASE WHEN REGEXP_LIKE(DATA_TYPE, 'INT(EGER){0,1}$', 'i') THEN 'INTEGER' WHEN UPPER(DATA_TYPE) = 'UUID' THEN 'UUID'
                 WHEN UPPER(DATA_TYPE) = 'CHARACTER VARYING' THEN 'TEXT' END,
               NOT REGEXP_LIKE(DATA_TYPE, 'ARRAY|ROW|JAVA_OBJECT', 'i'),
-              REGEXP_LIKE(DATA_TYPE, 'BINARY|JSON', 'i'), REGEXP_LIKE(DATA_TYPE, 'CHAR|BINARY|JSON|GEOMETRY', 'i')
+              REGEXP_LIKE(DATA_TYPE, 'BINARY|JSON', 'i'), REGEXP_LIKE(DATA_TYPE, 'CHAR|BINARY|JSON|GEOMETRY', 'i'), FALSE
             FROM INFORMATION_SCHEMA.COLUMNS WHERE TABLE_SCHEMA = CURRENT_SCHEMA AND TABLE_NAME IN (%s)""";
     }
 
@@ -99,7 +99,7 @@ enum H2Dialect implements Dialect {
     public String referencesQuery() {
         return """
             SELECT r.CONSTRAINT_NAME, c.TABLE_NAME, c.COLUMN_NAME, p.TABLE_NAME, p.COLUMN_NAME,
-              FALSE, r.DELETE_RULE IN ('RESTRICT', 'NO ACTION')
+              FALSE, r.DELETE_RULE IN ('RESTRICT', 'NO ACTION'), FALSE
             FROM INFORMATION_SCHEMA.REFERENTIAL_CONSTRAINTS r
               JOIN INFORMATION_SCHEMA.KEY_COLUMN_USAGE c
                 ON c.CONSTRAINT_SCHEMA = r.CONSTRAINT_SCHEMA AND c.CONSTRAINT_NAME = r.CONSTRAINT_NAME
@@ -149,6 +149,10 @@ enum H2Dialect implements Dialect {
 
     @Override
     public void insert(Transaction transaction, Table table, List<@Nullable Object[]> rows) throws SQLException {
-        Dialect.insertValues(transaction, table.insertInto(this) + " OVERRIDING SYSTEM VALUE", rows);
+        Dialect.insertValues(
+                transaction,
+                table.insertInto(this) + " OVERRIDING SYSTEM VALUE",
+                table.writtenColumns().size(),
+                rows);
     }
 }

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to move a batch of slots from their owner to another shard. If it fails or its process dies at any point,
@@ -104,14 +103,13 @@ final class Handover {
         if (transaction.dialect().lockGeneration(transaction) != plan.goal().generation()) {
             throw new MovePlan.OutdatedException();
         }
-        List<String> tables = plan.catalog().names();
-        for (String table : tables) {
-            // Takes the table lock of a writer, which excludes schema changes.
-            transaction.update("DELETE FROM " + transaction.dialect().quoteTable(table) + " WHERE clockwise_slot = -1");
+        for (Table table : plan.catalog().tables()) {
+            // Deletes nothing, but takes the table lock of a writer, which excludes schema changes.
+            transaction.update(table.deleteSlots(transaction.dialect(), List.of(-1)));
         }
-        if (!Catalog.read(transaction, tables, Map.of())
-                .definitions()
-                .equals(plan.catalog().definitions())) {
+        if (Catalog.read(transaction, plan.catalog().names(), Map.of())
+                .difference(plan.catalog())
+                .isPresent()) {
             throw new ShardingException("the schema of " + transaction.database()
                     + " has changed during the resharding:" + " run it again when all shards have the same schema");
         }
@@ -143,31 +141,37 @@ final class Handover {
         SlotRows.Checksum total = SlotRows.Checksum.EMPTY;
         for (Table table : plan.catalog().tables()) {
             SlotRows slotRows = new SlotRows(table, slots, plan.sizes());
-            SlotRows.Checksum original = slotRows.read(source, true, chunk -> insert(table, chunk));
+            SlotRows.Checksum original = slotRows.read(
+                    source,
+                    true,
+                    chunk -> write(table.name(), () -> target.dialect().insert(target, table, chunk)));
             if (!slotRows.read(target, false, chunk -> checkPause()).equals(original)) {
                 throw new ShardingException("the copy of " + table.name() + " at " + target.database() + " differs from"
                         + " the rows at " + source.database() + ", which keeps them: check for values that the column's"
-                        + " type or constraints no longer accept");
+                        + " type no longer accepts, and for generated columns that depend on the session");
             }
             total = total.plus(original);
         }
+        write(String.join(", ", plan.catalog().names()), () -> target.dialect().checkDeferredConstraints(target));
         // A cascade can make the count lower. Only a session without foreign key checks can make it higher.
-        if (SlotRows.delete(source, plan.catalog(), slots) > total.rows()) {
+        if (SlotRows.delete(source, plan.catalog(), slots, this::checkPause) > total.rows()) {
             throw new ConflictException("rows were inserted at " + source.database() + " without foreign key checks");
         }
+        source.dialect().checkDeferredConstraints(source);
         return total;
     }
 
-    private void insert(Table table, List<@Nullable Object[]> chunk) throws SQLException {
+    /** Runs a statement at the target, and explains a violated constraint. */
+    private void write(String tables, SlotRows.Step statement) throws SQLException {
         checkPause();
         try {
-            target.dialect().insert(target, table, chunk);
+            statement.run();
         } catch (SQLException e) {
             if (!Transaction.isConstraintViolation(e)) {
                 throw e;
             }
             throw new ShardingException(
-                    "rows of " + table.name() + " cannot leave " + source.database() + ", which keeps them ("
+                    "rows of " + tables + " cannot leave " + source.database() + ", which keeps them ("
                             + e.getMessage() + "): make unique values unique across shards, give all shards the same"
                             + " rows in unsharded tables, and run the resharding again",
                     e);

@@ -87,7 +87,7 @@ record IncomingSlots(String target, SlotRecord copy, List<Integer> slots) {
             }
             Catalog catalog = Catalog.read(transaction, Catalog.shardedTables(transaction), Map.of());
             requireUnchanged(transaction, catalog);
-            SlotRows.delete(transaction, catalog, slots);
+            SlotRows.delete(transaction, catalog, slots, () -> {});
             new SlotRecord(SlotRecord.State.AWAY, copy.peer(), copy.epoch()).write(transaction, slots);
             transaction.commit();
         }

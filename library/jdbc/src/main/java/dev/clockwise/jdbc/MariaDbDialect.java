@@ -2,19 +2,24 @@ package dev.clockwise.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** MariaDB 10.11 and later, with InnoDB. A slot's lock is the lock of its row in {@code clockwise_slot}. */
 enum MariaDbDialect implements Dialect {
     INSTANCE;
 
-    /** A record that changed after the snapshot, a lock wait timeout, a deadlock and a statement timeout. */
-    private static final Set<Integer> CONFLICT_CODES = Set.of(1020, 1205, 1213, 1969);
+    /** The error for a row that has changed since the snapshot, with {@code innodb_snapshot_isolation}. */
+    private static final int RECORD_CHANGED = 1020;
+
+    /** That error, a lock wait timeout, a deadlock and a statement timeout. */
+    private static final Set<Integer> CONFLICT_CODES = Set.of(RECORD_CHANGED, 1205, 1213, 1969);
 
     /** This SQL mode accepts every stored value, such as a zero date. The comparison finds any that it changes. */
     private static final Map<String, Object> TEXT_VARIABLES =
@@ -33,7 +38,7 @@ enum MariaDbDialect implements Dialect {
     @Override
     public List<String> addSlotColumn(String table, String expression) {
         return List.of("ALTER TABLE " + table + " ADD clockwise_slot SMALLINT AS (" + expression
-                + ") STORED INVISIBLE, ADD INDEX (clockwise_slot)");
+                + ") STORED INVISIBLE, ADD INDEX clockwise_slot (clockwise_slot)");
     }
 
     @Override
@@ -87,6 +92,11 @@ enum MariaDbDialect implements Dialect {
     }
 
     @Override
+    public boolean abortsTransaction(SQLException e) {
+        return Dialect.super.abortsTransaction(e) || e.getErrorCode() == RECORD_CHANGED;
+    }
+
+    @Override
     public @Nullable SlotRecord tryLockSlot(Connection connection, int slot) throws SQLException {
         return SlotRecord.queryOne(connection, slot, " LOCK IN SHARE MODE SKIP LOCKED");
     }
@@ -121,14 +131,16 @@ enum MariaDbDialect implements Dialect {
               GENERATION_EXPRESSION,
               LOCATE(CONCAT('`', REPLACE(COLUMN_NAME, '`', '``'), '`'), MAX(
                 IF(COLUMN_NAME = 'clockwise_slot', GENERATION_EXPRESSION, '')) OVER (PARTITION BY TABLE_NAME)) > 0,
-              IF(LOCATE('auto_increment', EXTRA) > 0, 'AUTO_INCREMENT', NULL),
+              IF(LOCATE('auto_increment', EXTRA) > 0, 'AUTO_INCREMENT',
+                NULLIF(REGEXP_SUBSTR(COLUMN_DEFAULT, '(?<=^nextval[(]).*(?=[)]$)'), '')),
               CASE WHEN DATA_TYPE RLIKE 'int$' AND NOT COLUMN_TYPE RLIKE 'zerofill|point' THEN 'INTEGER'
                 WHEN DATA_TYPE = 'uuid' THEN 'UUID'
                 WHEN DATA_TYPE = 'varchar' AND COLLATION_NAME RLIKE '_nopad_bin$' THEN 'TEXT' END,
               DATA_TYPE RLIKE 'int$|char$|text$|blob$|binary$|^(decimal|float|double|bit|date|time|year|enum|set|uuid|inet)'
                 OR DATA_TYPE RLIKE 'geometry|linestring|polygon',
               DATA_TYPE RLIKE 'char$|text$|blob$|binary$|bit|geometry|point|linestring|polygon',
-              COALESCE(CHARACTER_OCTET_LENGTH > 255, DATA_TYPE RLIKE 'geometry|multi|linestring|polygon')
+              COALESCE(CHARACTER_OCTET_LENGTH > 255, DATA_TYPE RLIKE 'geometry|multi|linestring|polygon'),
+              LOCATE('VIRTUAL', EXTRA) > 0
             FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME IN (%s)""";
     }
 
@@ -136,7 +148,7 @@ enum MariaDbDialect implements Dialect {
     public String referencesQuery() {
         return """
             SELECT k.CONSTRAINT_NAME, k.TABLE_NAME, k.COLUMN_NAME, k.REFERENCED_TABLE_NAME, k.REFERENCED_COLUMN_NAME,
-              FALSE, r.DELETE_RULE IN ('RESTRICT', 'NO ACTION')
+              FALSE, r.DELETE_RULE IN ('RESTRICT', 'NO ACTION'), r.UPDATE_RULE NOT IN ('RESTRICT', 'NO ACTION')
             FROM information_schema.KEY_COLUMN_USAGE k JOIN information_schema.REFERENTIAL_CONSTRAINTS r
               ON (r.TABLE_NAME, r.CONSTRAINT_NAME) = (k.TABLE_NAME, k.CONSTRAINT_NAME)
             WHERE k.TABLE_SCHEMA = DATABASE() AND r.CONSTRAINT_SCHEMA = DATABASE() AND k.REFERENCED_TABLE_SCHEMA = DATABASE()
@@ -169,6 +181,9 @@ enum MariaDbDialect implements Dialect {
             SELECT CONCAT('innodb_flush_log_at_trx_commit is ', @@innodb_flush_log_at_trx_commit,
               ', so a crash could lose rows that their source has deleted: set it to 1')
             FROM DUAL WHERE @@innodb_flush_log_at_trx_commit IN (0, 2)
+            UNION SELECT CONCAT('the binary log is on with sync_binlog = ', @@sync_binlog,
+              ', so a power failure could lose rows that their source has deleted: set it to 1')
+            FROM DUAL WHERE @@log_bin AND @@sync_binlog <> 1
             UNION SELECT CONCAT('the table ', CONSTRAINT_SCHEMA, '.', TABLE_NAME, ' of another database references',
               ' the sharded table ', REFERENCED_TABLE_NAME, ': drop its foreign key ', CONSTRAINT_NAME)
             FROM information_schema.REFERENTIAL_CONSTRAINTS
@@ -179,12 +194,40 @@ enum MariaDbDialect implements Dialect {
 
     @Override
     public SequenceCheck.Values futureValues(Transaction transaction, String table, Column column) throws SQLException {
+        if (!"AUTO_INCREMENT".equals(column.sequence())) {
+            String sql = "SELECT next_not_cached_value, IF(increment < 0, minimum_value, maximum_value),"
+                    + " IF(increment = 0, @@auto_increment_increment, increment) FROM " + column.sequence();
+            return transaction.query(sql, SequenceCheck.Values::of).get(0);
+        }
         String sql = """
             SELECT @@auto_increment_offset + @@auto_increment_increment * CEILING(
                 (CAST(AUTO_INCREMENT AS DECIMAL(20)) - @@auto_increment_offset) / @@auto_increment_increment),
               9223372036854775807, @@auto_increment_increment
             FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = ?""";
         return transaction.query(sql, SequenceCheck.Values::of, table).get(0);
+    }
+
+    @Override
+    public String fromSlots(String table, String slotColumn, Collection<Integer> slots) {
+        return " FROM " + joinSlots(table, slotColumn, slots);
+    }
+
+    @Override
+    public String deleteSlots(String table, String slotColumn, Collection<Integer> slots) {
+        return "DELETE FROM " + table + " USING " + joinSlots(table, slotColumn, slots);
+    }
+
+    /**
+     * Forces one index lookup per slot. For an IN list, the optimizer may scan the table or the whole index. That waits for
+     * the rows of other slots, and deadlocks with their transactions.
+     */
+    private static String joinSlots(String table, String slotColumn, Collection<Integer> slots) {
+        String batch = slots.stream()
+                .map(slot -> "SELECT " + slot + " clockwise_batch")
+                .collect(Collectors.joining(" UNION ALL "));
+        String index = slotColumn.equals("clockwise_slot") ? slotColumn : "PRIMARY";
+        return "(" + batch + ") clockwise_batch STRAIGHT_JOIN " + table + " FORCE INDEX (" + index + ") ON "
+                + slotColumn + " = clockwise_batch";
     }
 
     /** Strings are read in their own character set. A FLOAT prints only six digits, and an ENUM's error value as ''. */
@@ -203,6 +246,7 @@ enum MariaDbDialect implements Dialect {
 
     @Override
     public void insert(Transaction transaction, Table table, List<@Nullable Object[]> rows) throws SQLException {
-        Dialect.insertValues(transaction, table.insertInto(this), rows);
+        Dialect.insertValues(
+                transaction, table.insertInto(this), table.writtenColumns().size(), rows);
     }
 }

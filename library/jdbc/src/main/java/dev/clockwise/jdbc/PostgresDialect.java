@@ -117,6 +117,11 @@ enum PostgresDialect implements Dialect {
     }
 
     @Override
+    public void checkDeferredConstraints(Transaction transaction) throws SQLException {
+        transaction.update("SET CONSTRAINTS ALL IMMEDIATE");
+    }
+
+    @Override
     public String tablesQuery() {
         return """
             SELECT c.oid::regclass::text,
@@ -156,7 +161,7 @@ enum PostgresDialect implements Dialect {
                 WHEN b.typname IN ('text', 'varchar') AND l.collisdeterministic THEN 'TEXT' END,
               NOT EXISTS (SELECT FROM part p WHERE (p.attrelid, p.attnum) = (a.attrelid, a.attnum)
                 AND p.type = ANY (ARRAY['oid', 'tid', 'xid', 'regclass', 'regtype', 'regproc', 'regrole']::regtype[])),
-              false, t.typlen < 0
+              false, t.typlen < 0, a.attgenerated = 'v'
             FROM col a JOIN pg_type t ON t.oid = a.atttypid
               JOIN pg_type b ON b.oid = CASE t.typbasetype WHEN 0 THEN t.oid ELSE t.typbasetype END
               LEFT JOIN pg_collation l ON l.oid = a.attcollation
@@ -166,12 +171,14 @@ enum PostgresDialect implements Dialect {
     @Override
     public String referencesQuery() {
         return """
-            SELECT c.conname, c.conrelid::regclass::text, a.attname, c.confrelid::regclass::text, r.attname,
-              c.condeferrable, c.confdeltype IN ('a', 'r')
+            SELECT c.conname, t.child::text, a.attname, t.parent::text, r.attname,
+              c.condeferrable, c.confdeltype IN ('a', 'r'), false
             FROM pg_constraint c CROSS JOIN unnest(c.conkey, c.confkey) k (child, parent)
+              CROSS JOIN LATERAL (SELECT coalesce(pg_partition_root(c.conrelid), c.conrelid::regclass),
+                coalesce(pg_partition_root(c.confrelid), c.confrelid::regclass)) t (child, parent)
               JOIN pg_attribute a ON (a.attrelid, a.attnum) = (c.conrelid, k.child)
               JOIN pg_attribute r ON (r.attrelid, r.attnum) = (c.confrelid, k.parent)
-            WHERE c.contype = 'f' AND c.conparentid = 0 AND ARRAY[c.conrelid, c.confrelid] && ARRAY[%s]::regclass[]::oid[]""";
+            WHERE c.contype = 'f' AND c.conparentid = 0 AND ARRAY[t.child, t.parent] && ARRAY[%s]::regclass[]""";
     }
 
     @Override
@@ -192,7 +199,8 @@ enum PostgresDialect implements Dialect {
                 AND tgtype & 12 <> 0 AND tgrelid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid))
               UNION SELECT 'TRIGGER', rulename FROM pg_rewrite WHERE ev_class = c.oid AND ev_type IN ('3', '4')
               UNION SELECT 'ROW_SECURITY', current_user WHERE row_security_active(c.oid)
-              UNION SELECT 'STORAGE', 'UNLOGGED' WHERE c.relpersistence <> 'p'
+              UNION SELECT 'STORAGE', 'UNLOGGED' FROM pg_class u WHERE u.relpersistence <> 'p'
+                AND u.oid IN (SELECT c.oid UNION SELECT relid FROM pg_partition_tree(c.oid))
               UNION SELECT 'STORAGE', 'inheritance' FROM pg_inherits
                 WHERE c.relkind = 'r' AND c.oid IN (inhparent, inhrelid)) p (problem, name)
             WHERE c.oid = ANY (ARRAY[%s]::regclass[])""";
@@ -221,7 +229,7 @@ enum PostgresDialect implements Dialect {
     /** Sends one array per column, so that the statement is the same for any number of rows. */
     @Override
     public void insert(Transaction transaction, Table table, List<@Nullable Object[]> rows) throws SQLException {
-        List<Column> columns = table.storedColumns();
+        List<Column> columns = table.writtenColumns();
         Object[] arrays = new Object[columns.size()];
         StringJoiner values = new StringJoiner(", ", " SELECT ", "");
         for (int i = 0; i < arrays.length; i++) {

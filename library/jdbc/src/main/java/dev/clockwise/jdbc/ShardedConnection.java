@@ -7,6 +7,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientConnectionException;
+import java.sql.Savepoint;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The JDBC connection that an application gets. It takes a physical one when it first needs it. Not thread-safe. */
@@ -14,7 +16,7 @@ final class ShardedConnection implements InvocationHandler {
 
     private final SlotSession session;
     private boolean autoCommit;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     private ShardedConnection(SlotSession session, boolean autoCommit) {
         this.session = session;
@@ -45,7 +47,12 @@ final class ShardedConnection implements InvocationHandler {
                 return null;
             }
             case "isValid" -> {
-                return !isClosed && session.connection().isValid((int) call.argument(0));
+                return !isClosed && session.isValid((int) call.argument(0));
+            }
+            case "abort" -> {
+                isClosed = true;
+                session.abort((Executor) call.argument(0));
+                return null;
             }
             default -> {
                 requireOpen();
@@ -58,6 +65,9 @@ final class ShardedConnection implements InvocationHandler {
         switch (call.name()) {
             case "createStatement", "prepareStatement", "prepareCall" -> {
                 return ShardedStatement.open(this, proxy, call);
+            }
+            case "getMetaData" -> {
+                return session.metadata();
             }
             case "getAutoCommit" -> {
                 return autoCommit;
@@ -75,9 +85,10 @@ final class ShardedConnection implements InvocationHandler {
             case "rollback" -> {
                 requireTransaction(call);
                 if (call.hasArguments()) {
-                    return call.applyTo(session.connection());
+                    session.rollback((Savepoint) call.argument(0));
+                } else {
+                    session.rollback();
                 }
-                session.rollback();
             }
             case "setSavepoint" -> {
                 // PostgreSQL would release a lock that follows the savepoint, when it rolls back to it.
@@ -121,6 +132,7 @@ final class ShardedConnection implements InvocationHandler {
         }
         requireTransaction(call);
         session.begin();
+        session.expectUnseenFailures();
         return call.applyTo(target.get());
     }
 

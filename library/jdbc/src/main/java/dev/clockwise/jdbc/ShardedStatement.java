@@ -9,9 +9,11 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +28,16 @@ final class ShardedStatement implements InvocationHandler {
     private final Connection connectionProxy;
     private final JdbcCall creation;
     private final Map<Object, JdbcCall> options = new LinkedHashMap<>();
-    private @Nullable Statement statement;
+
+    /** The indexes or names of the parameters that have been set. */
+    private final Set<Object> parameters = new HashSet<>();
+
+    /** Those that have been set only at a shard that the key has left. */
+    private final Set<Object> lostParameters = new HashSet<>();
+
+    private volatile @Nullable Statement statement;
     private @Nullable Connection preparedAt;
-    private boolean hasParameters;
+
     private boolean hasBatch;
     private boolean isClosed;
 
@@ -84,59 +93,77 @@ final class ShardedStatement implements InvocationHandler {
         } else if (name.equals("getConnection")) {
             return connectionProxy;
         } else if (name.equals("unwrap") || name.equals("isWrapperFor")) {
-            return connection.unwrap(proxy, call, () -> prepareAt(session.begin(), hasParameters));
+            return connection.unwrap(proxy, call, this::prepareToRun);
         } else if (isSetter && call.method().getDeclaringClass() == Statement.class) {
             options.put(call.settingName(), call);
             return statement == null ? null : call.applyTo(statement);
-        } else if (isSetter || name.equals("addBatch")) {
-            Statement prepared = prepareAt(session.begin(), hasParameters && !isSetter);
-            hasParameters |= isSetter;
-            hasBatch |= !isSetter;
+        } else if (isSetter) {
+            Statement prepared = prepareAt(session.begin());
+            parameters.add(call.argument(0));
+            lostParameters.remove(call.argument(0));
+            return call.applyTo(prepared);
+        } else if (name.equals("addBatch")) {
+            Statement prepared = prepareToRun();
+            hasBatch = true;
             return call.applyTo(prepared);
         }
         hasBatch &= !name.equals("clearBatch");
-        return call.applyTo(statement != null ? statement : prepareAt(session.connection(), false));
+        return call.applyTo(statement != null ? statement : prepareAt(session.connection()));
     }
 
     private @Nullable Object execute(JdbcCall call) throws SQLException {
+        if (!connection.isAutoCommit()) {
+            return run(prepareToRun(), call);
+        }
         try {
-            Statement prepared = prepareAt(session.begin(), hasParameters);
-            hasBatch &= !call.name().endsWith("Batch");
-            if (!connection.isAutoCommit()) {
-                return call.applyTo(prepared);
-            }
+            Statement prepared = prepareToRun();
+            int fetchSize = prepared.getFetchSize();
             prepared.setFetchSize(0); // the commit would close a cursor
-            Object result = call.applyTo(prepared);
+            Object result = run(prepared, call);
+            prepared.setFetchSize(fetchSize);
             session.commit();
             return result;
         } catch (SQLException e) {
-            session.statementFailed();
-            if (connection.isAutoCommit()) {
-                try {
-                    session.rollback();
-                } catch (SQLException rollbackFailure) {
-                    e.addSuppressed(rollbackFailure);
-                }
+            try {
+                session.rollback();
+            } catch (SQLException rollbackFailure) {
+                e.addSuppressed(rollbackFailure);
             }
             throw e;
         }
     }
 
-    /**
-     * Returns the physical statement at a connection.
-     *
-     * @param needsParameters whether the call relies on parameters that were set earlier
-     */
+    private @Nullable Object run(Statement prepared, JdbcCall call) throws SQLException {
+        hasBatch &= !call.name().endsWith("Batch");
+        if (prepared.getFetchSize() > 0) {
+            session.expectUnseenFailures();
+        }
+        try {
+            return call.applyTo(prepared);
+        } catch (SQLException e) {
+            session.statementFailed(e);
+            throw e;
+        }
+    }
+
+    /** Returns the physical statement, with all its parameters, within a checked transaction. */
+    private Statement prepareToRun() throws SQLException {
+        Statement prepared = prepareAt(session.begin());
+        if (!lostParameters.isEmpty()) {
+            throw keyHasMoved();
+        }
+        return prepared;
+    }
+
     @SuppressWarnings("ReferenceEquality")
-    private Statement prepareAt(Connection physical, boolean needsParameters) throws SQLException {
+    private Statement prepareAt(Connection physical) throws SQLException {
         if (statement != null && preparedAt == physical) {
             return statement;
         }
-        if (needsParameters || hasBatch) {
-            throw new SQLTransientException(
-                    "the key's shard has changed since this statement got its parameters, and it has not run: prepare it again",
-                    "40001");
+        if (hasBatch) {
+            throw keyHasMoved();
         }
+        lostParameters.addAll(parameters);
         closePhysical();
         Statement prepared = (Statement) Objects.requireNonNull(creation.applyTo(physical));
         statement = prepared;
@@ -146,6 +173,12 @@ final class ShardedStatement implements InvocationHandler {
             option.applyTo(prepared);
         }
         return prepared;
+    }
+
+    private static SQLException keyHasMoved() {
+        return new SQLTransientException(
+                "the key's shard has changed since this statement got its parameters, and it has not run: prepare it again",
+                "40001");
     }
 
     private void closePhysical() throws SQLException {

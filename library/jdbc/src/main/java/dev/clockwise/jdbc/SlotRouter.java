@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ final class SlotRouter {
     private final Fleet fleet;
     private final SlotFunction function;
     private final AtomicReferenceArray<Database> owners;
+    private final ReentrantLock searchLock = new ReentrantLock();
 
     SlotRouter(Fleet fleet) throws SQLException {
         this.fleet = fleet;
@@ -75,7 +78,7 @@ final class SlotRouter {
     }
 
     /** Asks every shard but one whether it owns a slot, and learns all slots of the one that does. */
-    boolean askOthers(int slot, @Nullable Database unreachable) {
+    private boolean askOthers(int slot, @Nullable Database unreachable) {
         for (Database database : fleet.databases()) {
             if (!database.equals(unreachable)
                     && !ownedSlots(database, " AND slot = " + slot).isEmpty()) {
@@ -86,10 +89,29 @@ final class SlotRouter {
         return false;
     }
 
+    /**
+     * Returns whether another shard has taken over a slot from one that cannot be reached. One thread asks at a time,
+     * because the failure may be a pool's timeout under overload.
+     */
+    boolean hasLeft(int slot, Database unreachable) {
+        try {
+            if (!searchLock.tryLock(1, TimeUnit.SECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        try {
+            return !owner(slot).equals(unreachable) || askOthers(slot, unreachable);
+        } finally {
+            searchLock.unlock();
+        }
+    }
+
     /** Returns whether other shards have taken over all slots of one that cannot be reached. */
     boolean isReplaced(Database unreachable) {
-        return IntStream.range(0, owners.length())
-                .allMatch(slot -> !owner(slot).equals(unreachable) || askOthers(slot, unreachable));
+        return IntStream.range(0, owners.length()).allMatch(slot -> hasLeft(slot, unreachable));
     }
 
     private static Set<Integer> ownedSlots(Database database, String condition) {

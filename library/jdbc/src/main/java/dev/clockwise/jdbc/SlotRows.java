@@ -30,6 +30,11 @@ final class SlotRows {
         void accept(List<@Nullable Object[]> rows) throws SQLException;
     }
 
+    @FunctionalInterface
+    interface Step {
+        void run() throws SQLException;
+    }
+
     private final Table table;
     private final List<Column> columns;
     private final List<Integer> slots;
@@ -38,7 +43,7 @@ final class SlotRows {
     SlotRows(Table table, List<Integer> slots, SlotSizes sizes) {
         this.table = table;
         this.slots = slots;
-        columns = table.storedColumns();
+        columns = table.comparedColumns();
         chunkRows = (int) Math.max(
                 1, Math.min(MAX_CHUNK_VALUES / columns.size(), MAX_CHUNK_BYTES / (sizes.largestRowBytes(table) + 1)));
     }
@@ -89,18 +94,20 @@ final class SlotRows {
     /** Stops inserts into the slots, whose foreign key checks need these rows. */
     static void lockPresence(Transaction transaction, List<Integer> slots) throws SQLException {
         transaction.query(
-                "SELECT slot FROM clockwise_present_slot WHERE slot IN (" + Transaction.literals(slots)
-                        + ") FOR UPDATE",
+                "SELECT slot" + transaction.dialect().fromSlots("clockwise_present_slot", "slot", slots)
+                        + " FOR UPDATE",
                 row -> row.getInt(1));
     }
 
     /** Deletes the slots' rows, children first, and then their presence. Returns the number of deleted rows. */
-    static long delete(Transaction transaction, Catalog catalog, List<Integer> slots) throws SQLException {
+    static long delete(Transaction transaction, Catalog catalog, List<Integer> slots, Step afterTable)
+            throws SQLException {
         long rows = 0;
         for (int i = catalog.tables().size() - 1; i >= 0; i--) {
-            rows += transaction.update("DELETE" + catalog.tables().get(i).fromSlots(transaction.dialect(), slots));
+            rows += transaction.update(catalog.tables().get(i).deleteSlots(transaction.dialect(), slots));
+            afterTable.run();
         }
-        transaction.update("DELETE FROM clockwise_present_slot WHERE slot IN (" + Transaction.literals(slots) + ")");
+        transaction.update(transaction.dialect().deleteSlots("clockwise_present_slot", "slot", slots));
         return rows;
     }
 }

@@ -1,14 +1,17 @@
 package dev.clockwise.jdbc;
 
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,9 @@ final class SlotSession {
         IDLE,
         LOCKED,
         /** A statement has failed. The database may have rolled the transaction back, which releases the lock. */
-        FAILED
+        FAILED,
+        /** The database has rolled the transaction back. MariaDB would silently begin another. */
+        ABORTED
     }
 
     private final SlotRouter router;
@@ -39,11 +44,12 @@ final class SlotSession {
     /** Has more than one entry only while open statements still use a shard that the session has left. */
     private final Map<Database, Connection> connections = new HashMap<>();
 
-    private @Nullable Connection current;
+    private volatile @Nullable Connection current;
     private State state = State.IDLE;
     private @Nullable Object key;
     private int slot;
     private int openStatements;
+    private boolean mayFailUnseen;
 
     SlotSession(SlotRouter router, Duration timeout, Supplier<?> keySource) {
         this.router = router;
@@ -60,7 +66,7 @@ final class SlotSession {
                 return attach(database);
             } catch (SQLException e) {
                 leave(database);
-                if (!router.askOthers(slot, database)) {
+                if (!router.hasLeft(slot, database)) {
                     throw database.translate(e);
                 }
             }
@@ -72,12 +78,13 @@ final class SlotSession {
     Connection begin() throws SQLException {
         boolean hasKey = readKey();
         if (state == State.IDLE) {
+            mayFailUnseen = false;
             if (!hasKey) {
                 throw new ShardingException("this connection has no sharding key, so it cannot run statements: set the"
                         + " key first, use Shards.onEveryShard, or run migrations on each shard's own DataSource");
             }
             lockAtOwner();
-        } else if (state == State.FAILED) {
+        } else if (state != State.LOCKED) {
             relock();
         }
         state = State.LOCKED;
@@ -138,7 +145,7 @@ final class SlotSession {
         } catch (SQLException e) {
             SQLException failure = database.translate(e);
             leave(database);
-            if (failure instanceof ConflictException || router.askOthers(slot, database)) {
+            if (failure instanceof ConflictException || router.hasLeft(slot, database)) {
                 return null;
             }
             throw failure;
@@ -153,6 +160,10 @@ final class SlotSession {
     }
 
     private void relock() throws SQLException {
+        if (state == State.ABORTED) {
+            throw new SQLTransientException(
+                    "the database has aborted this transaction: roll back and try again", "40001");
+        }
         SlotRecord record = router.fleet().first().dialect().tryLockSlot(Objects.requireNonNull(current), slot);
         if (record == null || !record.isOwned()) {
             throw new SQLTransientException(
@@ -216,12 +227,30 @@ final class SlotSession {
         openStatements--;
     }
 
-    void statementFailed() {
-        state = state == State.IDLE ? State.IDLE : State.FAILED;
+    void statementFailed(SQLException e) {
+        state = router.fleet().first().dialect().abortsTransaction(e) ? State.ABORTED : State.FAILED;
+    }
+
+    /** Notes that the application can get errors directly from the driver: through a cursor, or an unwrapped object. */
+    void expectUnseenFailures() {
+        mayFailUnseen = true;
+    }
+
+    void rollback(Savepoint savepoint) throws SQLException {
+        connection().rollback(savepoint);
+        state = state == State.ABORTED ? State.FAILED : state;
+    }
+
+    /** Returns the metadata, whose queries must not begin a transaction. */
+    DatabaseMetaData metadata() throws SQLException {
+        if (state == State.IDLE) {
+            connection().setAutoCommit(true);
+        }
+        return connection().getMetaData();
     }
 
     void commit() throws SQLException {
-        if (state == State.FAILED) {
+        if (state != State.IDLE && (state != State.LOCKED || mayFailUnseen)) {
             relock(); // throws on PostgreSQL, whose COMMIT would silently roll back
         }
         state = State.IDLE;
@@ -234,6 +263,22 @@ final class SlotSession {
         state = State.IDLE;
         if (current != null && !current.getAutoCommit()) {
             current.rollback();
+        }
+    }
+
+    boolean isValid(int timeoutSeconds) {
+        try {
+            return connection().isValid(timeoutSeconds);
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Breaks the current connection. Unlike the other methods, it may be called from another thread. */
+    void abort(Executor executor) throws SQLException {
+        Connection connection = current;
+        if (connection != null) {
+            connection.abort(executor);
         }
     }
 

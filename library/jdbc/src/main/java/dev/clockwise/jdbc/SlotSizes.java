@@ -38,7 +38,7 @@ final class SlotSizes {
     void measure(Transaction transaction, Catalog catalog, List<Integer> slots) throws SQLException {
         Dialect dialect = transaction.dialect();
         for (Table table : catalog.tables()) {
-            String bytes = table.storedColumns().stream()
+            String bytes = table.comparedColumns().stream()
                     .filter(Column::canBeLarge)
                     .map(column -> " + COALESCE(OCTET_LENGTH(" + dialect.readExpression(column) + "), 0)")
                     .collect(Collectors.joining("", "0", ""));

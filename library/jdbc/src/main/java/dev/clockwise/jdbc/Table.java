@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A table that is sharded, or is about to be.
@@ -12,24 +13,38 @@ import java.util.stream.Collectors;
  */
 record Table(String name, Column key, List<Column> columns) {
 
-    /** Returns the columns that a copy reads and writes. The target computes the others. */
-    List<Column> storedColumns() {
+    /** Returns the columns that a copy writes. The target computes the others. */
+    List<Column> writtenColumns() {
         return columns.stream().filter(column -> column.expression() == null).toList();
+    }
+
+    /** Returns the written columns, followed by the stored results that the target must compute alike. */
+    List<Column> comparedColumns() {
+        return Stream.concat(
+                        writtenColumns().stream(),
+                        columns.stream()
+                                .filter(column ->
+                                        column.expression() != null && !column.isVirtual() && !column.isSlot()))
+                .toList();
     }
 
     Optional<Column> slotColumn() {
         return columns.stream().filter(Column::isSlot).findAny();
     }
 
-    /** Returns the start of an {@code INSERT} of the stored columns. */
+    /** Returns the start of an {@code INSERT} of the written columns. */
     String insertInto(Dialect dialect) {
-        return storedColumns().stream()
+        return writtenColumns().stream()
                 .map(column -> dialect.quote(column.name()))
                 .collect(Collectors.joining(", ", "INSERT INTO " + dialect.quoteTable(name) + " (", ")"));
     }
 
-    /** Returns the {@code FROM} and {@code WHERE} clauses for the rows of some slots. */
+    /** Returns the clauses that select the rows of some slots. */
     String fromSlots(Dialect dialect, Collection<Integer> slots) {
-        return " FROM " + dialect.quoteTable(name) + " WHERE clockwise_slot IN (" + Transaction.literals(slots) + ")";
+        return dialect.fromSlots(dialect.quoteTable(name), "clockwise_slot", slots);
+    }
+
+    String deleteSlots(Dialect dialect, Collection<Integer> slots) {
+        return dialect.deleteSlots(dialect.quoteTable(name), "clockwise_slot", slots);
     }
 }

@@ -60,7 +60,7 @@ record TableRules(Database database, List<Reference> references) {
         }
         Table table = new Table(name, keys.get(0), columns);
         checkKey(table.key());
-        for (Column column : table.storedColumns()) {
+        for (Column column : table.writtenColumns()) {
             if (!column.isCopyable()) {
                 throw refusal("the column " + column + " has the type " + column.definition() + ", which cannot be"
                         + " copied exactly: store the value itself, as text or bytes");
@@ -91,6 +91,12 @@ record TableRules(Database database, List<Reference> references) {
         for (Reference reference : references) {
             Column parentKey = keys.get(reference.parentTable());
             Column childKey = keys.get(reference.table());
+            if (childKey != null
+                    && reference.preventsGeneration()
+                    && reference.column().equals(childKey.name())) {
+                throw refusal("the foreign key " + reference.constraint() + " can update the key " + childKey
+                        + ", from which MariaDB then cannot generate the slot: remove its ON UPDATE action");
+            }
             if (parentKey != null && childKey == null) {
                 throw refusal("the unsharded table " + reference.table() + " references the sharded table "
                         + reference.parentTable() + ": shard it by the same key, or drop its foreign key "

@@ -172,16 +172,26 @@ final class Transaction implements AutoCloseable {
     @Override
     public void close() {
         try (connection) {
-            connection.rollback();
-            connection.setAutoCommit(database.autoCommit());
-            if (isSessionChanged) {
-                executeSetting(settings.restoreSession());
-            }
-            if (originalIsolation != Connection.TRANSACTION_NONE) {
-                connection.setTransactionIsolation(originalIsolation);
+            try {
+                restore();
+            } catch (SQLException e) {
+                connection.abort(Runnable::run); // keeps the pool from reusing the settings
             }
         } catch (SQLException ignored) {
             // The connection is broken, so the database rolls back.
+        }
+    }
+
+    private void restore() throws SQLException {
+        if (!connection.getAutoCommit()) {
+            connection.rollback();
+        }
+        connection.setAutoCommit(database.autoCommit());
+        if (isSessionChanged) {
+            executeSetting(settings.restoreSession());
+        }
+        if (originalIsolation != Connection.TRANSACTION_NONE) {
+            connection.setTransactionIsolation(originalIsolation);
         }
     }
 

@@ -147,6 +147,18 @@ class ExactCopyTest {
         assertThat(databases.query("b", "SELECT size + 0 FROM t")).containsExactly("0");
     }
 
+    @Test
+    void mariaDbColumnThatTheTargetWouldGenerateDifferentlyStopsTheMove() throws Exception {
+        databases.create(
+                Product.MARIADB, 2, "CREATE TABLE t (k INT PRIMARY KEY, at TIMESTAMP, day DATE AS (DATE(at)) STORED)");
+        Shards shards = databases.adoptFirst(SCHEMA);
+        databases.execute(
+                "a", "SET STATEMENT time_zone = '-08:00' FOR INSERT INTO t (k, at) VALUES (1, '2024-03-01 20:00')");
+
+        assertThatThrownBy(shards.reshard(Map.of("b", 1))::run).hasMessageStartingWith("the copy of t at b differs");
+        assertThat(databases.query("a", "SELECT day FROM t")).containsExactly("2024-03-01");
+    }
+
     @OnServers
     void copyThatDiffersIsNotCommitted(Product product) throws Exception {
         databases.start(product, 2, 1);

@@ -217,6 +217,31 @@ class HandoverFaultTest {
     }
 
     @OnServers
+    void openTransactionOfAKeyThatStaysDoesNotMeetTheMover(Product product) throws Exception {
+        Shards shards = databases.start(product, 2, 30);
+        Map<String, Integer> weights = Map.of("a", 1, "b", 4095);
+        // A table of only keys, which the slot's index covers, and few remaining slots both invite a scan.
+        databases.execute(
+                "a", "CREATE TABLE flags (user_id BIGINT PRIMARY KEY)", "INSERT INTO flags SELECT id FROM users");
+        databases.execute("b", "CREATE TABLE flags (user_id BIGINT PRIMARY KEY)");
+        databases.prepare(TestDatabases.SCHEMA.withTable("flags", "user_id"));
+        int stayingSlot = MovePlan.of(new Fleet(databases.sources()), weights, Duration.ofSeconds(2))
+                .goal()
+                .owners()
+                .indexOf("a");
+        long user = userInSlot(stayingSlot);
+
+        shards.inTransaction(user, connection -> {
+            TestDatabases.update(connection, "INSERT INTO users (id, name) VALUES (" + user + ", 'stays')");
+            TestDatabases.update(connection, "INSERT INTO orders (id, user_id) VALUES (0, " + user + ")");
+            TestDatabases.update(connection, "INSERT INTO flags VALUES (" + user + ")");
+            return assertThat(shards.reshard(weights).run().movedSlots()).isEqualTo(4095);
+        });
+
+        assertThat(databases.query("a", "SELECT name FROM users")).contains("stays");
+    }
+
+    @OnServers
     void clientGivesUpWithoutRunningAStatementWhenItsSlotMovesForTooLong(Product product) throws Exception {
         Shards shards = databases.start(product, 2, 1);
         mover.on(
@@ -239,7 +264,8 @@ class HandoverFaultTest {
         List<Future<Integer>> writes = new ArrayList<>();
         mover.after("b", COPY).on("a", "DELETE FROM orders", () -> {
             writes.add(writeAtA("UPDATE users SET visits = 5"));
-            writes.add(writeAtA("INSERT INTO users (id, name) VALUES (" + userInSlotOf(1) + ", 'late')"));
+            writes.add(writeAtA("INSERT INTO users (id, name) VALUES (" + userInSlot(TestDatabases.FUNCTION.slotOf(1))
+                    + ", 'late')"));
             awaitBlockedWriters(product, 2);
         });
 
@@ -323,12 +349,13 @@ class HandoverFaultTest {
         }
     }
 
-    private static long userInSlotOf(long user) throws SQLException {
-        long other = user + 1;
-        while (TestDatabases.FUNCTION.slotOf(other) != TestDatabases.FUNCTION.slotOf(user)) {
-            other++;
+    /** Returns a user that does not exist yet. */
+    private static long userInSlot(int slot) throws SQLException {
+        long user = USERS + 1;
+        while (TestDatabases.FUNCTION.slotOf(user) != slot) {
+            user++;
         }
-        return other;
+        return user;
     }
 
     private Future<Integer> writeAtA(String sql) {

@@ -70,6 +70,7 @@ class RefusalTest {
         MARIADB    | (k VARCHAR(20) COLLATE utf8mb4_bin NOT NULL) | the key t.k has the type varchar(20) utf8mb4_bin
         MARIADB    | (k INT(5) ZEROFILL NOT NULL) | zerofill
         MARIADB    | (k BINARY(16) NOT NULL) | the key t.k has the type binary(16)
+        MARIADB    | (k INT PRIMARY KEY, CONSTRAINT f FOREIGN KEY (k) REFERENCES t (k) ON UPDATE CASCADE) | the foreign key f can update the key t.k
         MARIADB    | (k INT NOT NULL) ENGINE = MyISAM | the table t uses MyISAM
         POSTGRESQL | (id INT) | the table t has no column k
         POSTGRESQL | (k INT, id INT, up INT, PRIMARY KEY (k, id), FOREIGN KEY (k, up) REFERENCES t) | the foreign keys among t form a cycle
@@ -101,12 +102,67 @@ class RefusalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, --fsync=off, fsync is off", "MARIADB, --innodb-flush-log-at-trx-commit=2, set it to 1"})
+    @CsvSource({
+        "POSTGRESQL, --fsync=off, fsync is off",
+        "MARIADB, --innodb-flush-log-at-trx-commit=2, innodb_flush_log_at_trx_commit is 2",
+        "MARIADB, --log-bin, sync_binlog = 0"
+    })
     void serverThatAcknowledgesBeforeWritingIsRefused(Product product, String option, String message) throws Exception {
         databases.create(product, 1, TestDatabases.TABLES);
         databases.create(databases.closeLater(SqlServer.start(product.serverKind(), option)), TestDatabases.TABLES);
 
         assertRefused(databases.adoptFirst(TestDatabases.SCHEMA).reshard(Map.of("b", 1)), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        CREATE TABLE notes (k INT REFERENCES part ON DELETE CASCADE) | the unsharded table notes references the sharded table t
+        ALTER TABLE part SET UNLOGGED | the table t uses UNLOGGED
+        """)
+    void unsafePostgresPartitionIsRefused(String change, String message) throws Exception {
+        databases.create(
+                Product.POSTGRESQL,
+                1,
+                "CREATE TABLE t (k INT PRIMARY KEY) PARTITION BY RANGE (k)",
+                "CREATE TABLE part PARTITION OF t DEFAULT",
+                change);
+
+        assertThatThrownBy(() -> ShardSchema.byHash().withTable("t", "k").ddl(databases.get("a")))
+                .hasMessageContaining(message);
+    }
+
+    @OnServers
+    void emptyDatabasesWithTheSameSequenceAreNotAdopted(Product product) throws Exception {
+        ShardSchema schema = ShardSchema.byHash().withTable("t", "k");
+        databases
+                .create(
+                        product,
+                        2,
+                        "CREATE SEQUENCE ids",
+                        "CREATE TABLE t (k INT NOT NULL, id BIGINT DEFAULT "
+                                + product.choose("nextval('ids')", "NEXTVAL(ids)") + ")")
+                .prepare(schema);
+
+        assertThatThrownBy(() -> schema.adopt(databases.sources()))
+                .hasMessageContaining("will generate values of t.id");
+        assertThat(databases.queryAll("SELECT * FROM clockwise_shard")).isEmpty();
+    }
+
+    @Test
+    void missingRowOfAnUnshardedTableStopsTheMoveAlsoWithADeferredForeignKey() throws Exception {
+        Shards shards = databases.start(Product.POSTGRESQL, 2, 1);
+        for (String id : List.of("a", "b")) {
+            databases.execute(
+                    id,
+                    "CREATE TABLE countries (id INT PRIMARY KEY)",
+                    "ALTER TABLE users ADD country INT REFERENCES countries INITIALLY DEFERRED");
+        }
+        databases.execute("a", "INSERT INTO countries VALUES (1)", "UPDATE users SET country = 1");
+
+        assertThatThrownBy(shards.reshard(Map.of("b", 1))::run)
+                .isInstanceOf(ShardingException.class)
+                .hasMessageContaining("cannot leave a");
+        assertThat(databases.count("a", "users")).isOne();
     }
 
     @Test

@@ -170,9 +170,45 @@ class ShardedDataSourceTest {
                     return catchThrowable(() -> TestDatabases.update(connection, "no SQL"));
                 }))
                 .hasMessageContaining("transaction is aborted");
+        assertThatThrownBy(() -> shards.inTransaction(1, connection -> {
+                    TestDatabases.update(connection, "UPDATE users SET visits = 1");
+                    Statement statement = connection.createStatement();
+                    statement.setFetchSize(1);
+                    ResultSet rows = statement.executeQuery("SELECT 1 / (2 - i) FROM generate_series(1, 2) i");
+                    assertThat(rows.next()).isTrue();
+                    return assertThatThrownBy(rows::next).hasMessageContaining("division by zero");
+                }))
+                .hasMessageContaining("transaction is aborted");
     }
 
-    /** A deadlock ends the transaction in the same way. */
+    @Test
+    @Tag("long")
+    void swallowedMariaDbDeadlockIsNotAcknowledgedAsACommit() throws Exception {
+        Shards shards = databases.start(Product.MARIADB, 1, 1);
+
+        assertThatThrownBy(() -> shards.inTransaction(1, connection -> {
+                    TestDatabases.update(connection, "UPDATE users SET visits = 1");
+                    return catchThrowable(() -> TestDatabases.update(
+                            connection, "BEGIN NOT ATOMIC ROLLBACK; SIGNAL SQLSTATE '40001'; END"));
+                }))
+                .hasMessageContaining("has aborted this transaction");
+    }
+
+    @Test
+    @Tag("long")
+    void metadataQueryBetweenStatementsBeginsNoTransaction() throws Exception {
+        try (Connection connection = TestDatabases.connect(databases.start(Product.POSTGRESQL, 1, 1), 1)) {
+            TestDatabases.query(connection, "SELECT 1");
+            connection.getMetaData().getTables(null, null, "users", null).close();
+
+            assertThat(databases.count(
+                            "a",
+                            "pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'"))
+                    .isZero();
+        }
+    }
+
+    /** A lock wait timeout can end the transaction in the same way. */
     @Test
     @Tag("long")
     void statementAfterMariaDbHasRolledBackDoesNotRunAtTheFormerOwner() throws Exception {
@@ -180,7 +216,7 @@ class ShardedDataSourceTest {
         try (Connection connection = TestDatabases.connect(shards, 1)) {
             connection.setAutoCommit(false);
             assertThatThrownBy(() ->
-                            TestDatabases.update(connection, "BEGIN NOT ATOMIC ROLLBACK; SIGNAL SQLSTATE '40001'; END"))
+                            TestDatabases.update(connection, "BEGIN NOT ATOMIC ROLLBACK; SIGNAL SQLSTATE '45000'; END"))
                     .isInstanceOf(SQLException.class);
 
             shards.reshard(Map.of("b", 1)).run();
