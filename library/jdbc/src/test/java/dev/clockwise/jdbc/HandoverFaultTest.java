@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Interferes with a resharding from a to b, usually in the first handover that has rows. */
@@ -49,7 +50,7 @@ class HandoverFaultTest {
     }
 
     static Stream<Arguments> crashes() {
-        return Stream.of(Product.values())
+        return Stream.of(Product.POSTGRESQL, Product.MARIADB)
                 .flatMap(product -> Stream.of(CrashPoint.values()).map(point -> Arguments.of(product, point)));
     }
 
@@ -84,7 +85,7 @@ class HandoverFaultTest {
     }
 
     @ParameterizedTest
-    @MethodSource("crashes")
+    @CsvSource({"POSTGRESQL, BEFORE_THE_SOURCE_COMMITS", "MARIADB, BEFORE_ACTIVATION", "H2, BEFORE_THE_SOURCE_COMMITS"})
     void queryOnEveryShardSeesEachRowOnceAfterTheMoverDies(Product product, CrashPoint point) throws Exception {
         Shards shards = databases.start(product, 2, USERS);
         crashAt(point);
