@@ -34,19 +34,22 @@ final class ApplicationProcess {
                     new ShardClient(shards),
                     context.journal(),
                     new Random(seeds.nextLong()));
-            threads.add(repeat(worker::runTransaction, 20, stopped));
+            threads.add(repeat(worker::runTransaction, 15, stopped));
         }
-        threads.add(repeat(() -> queryEveryShard(shards, context.journal()), 400, stopped));
+        threads.add(repeat(() -> queryEveryShard(shards, context.journal()), 200, stopped));
         for (Thread thread : threads) {
             thread.join();
         }
     }
 
+    /** Waits longer after a slow call, so that on a busy machine the traffic leaves processor time for the movers. */
     private static Thread repeat(Runnable task, long intervalMillis, AtomicBoolean stopped) {
         return ChildContext.startDaemon(() -> {
             while (!stopped.get()) {
+                long startNanos = System.nanoTime();
                 task.run();
-                ChildContext.sleep(intervalMillis);
+                long elapsedMillis = (System.nanoTime() - startNanos) / 1_000_000;
+                ChildContext.sleep(intervalMillis + Math.min(4 * elapsedMillis, 10 * intervalMillis));
             }
         });
     }

@@ -7,13 +7,16 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Lets the parent stop a mover before a commit, between two steps of the protocol. A signal alone would rarely do so. */
 final class Breakpoint {
-    /** The command that lets a stopped mover go on. The command N stops it before the Nth commit after its next handover. */
+    /** The command that lets a stopped mover go on. The command N stops it before the Nth commit after it next copies a user. */
     static final String RELEASE = "release";
+
+    private static final Pattern COPY = Pattern.compile("INSERT INTO \\W?users\\b");
 
     private final Journal journal;
     private final AtomicInteger requestedCommits = new AtomicInteger();
@@ -32,8 +35,8 @@ final class Breakpoint {
         }
     }
 
-    /** Starts to count, so that a number usually names the same step of the next handover. */
-    void onHandover() {
+    /** Counting from a copy makes each number one step of a handover, and skips the handovers without rows. */
+    private void startCounting() {
         int requested = requestedCommits.getAndSet(0);
         if (requested > 0) {
             remainingCommits.set(requested);
@@ -49,7 +52,10 @@ final class Breakpoint {
 
     private Connection wrap(String shardId, Connection connection) {
         return proxy(Connection.class, (proxy, method, arguments) -> {
-            if (method.getName().equals("commit") && remainingCommits.decrementAndGet() == 0) {
+            if (method.getName().equals("prepareStatement")
+                    && COPY.matcher((String) arguments[0]).lookingAt()) {
+                startCounting();
+            } else if (method.getName().equals("commit") && remainingCommits.decrementAndGet() == 0) {
                 journal.write(Event.Type.REACHED_BREAKPOINT, "before a commit on " + shardId);
                 releases.acquireUninterruptibly();
             }

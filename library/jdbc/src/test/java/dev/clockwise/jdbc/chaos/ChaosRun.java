@@ -26,8 +26,8 @@ final class ChaosRun {
     private static final int TRANSACTIONS_BETWEEN_FAULTS = 20;
     private static final int HANDOVERS_BETWEEN_FAULTS = 2;
 
-    /** A handover has four commits. Before the third and the fourth, its copy is left for others to settle. */
-    private static final List<Integer> BREAKPOINTS = List.of(1, 2, 3, 3, 3, 4, 4);
+    /** The commits of the copy, of the source, and of the activation. The last two leave a copy to settle. */
+    private static final List<Integer> BREAKPOINTS = List.of(1, 1, 2, 2, 2, 3, 3);
 
     /** What happened in a run that has passed. */
     record Summary(
@@ -152,7 +152,7 @@ final class ChaosRun {
         history.update();
         Target stopped = target(mover, Event.Type.REACHED_BREAKPOINT, 1);
         int commit = BREAKPOINTS.get(random.nextInt(BREAKPOINTS.size()));
-        history.note("stop " + mover.name() + " before commit " + commit + " of a handover");
+        history.note("stop " + mover.name() + " before commit " + commit + " after a copy");
         mover.send(String.valueOf(commit));
         await(stopped);
     }

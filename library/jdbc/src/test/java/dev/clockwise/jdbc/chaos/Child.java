@@ -90,9 +90,9 @@ final class Child {
     }
 
     void assertNotCrashed() {
-        assertThat(process == null || process.root().isAlive())
-                .as(name + " is running")
-                .isTrue();
+        if (process != null && !process.root().isAlive()) {
+            throw new AssertionError(name + " has exited with " + process.root().exitValue());
+        }
     }
 
     private ProcessTree runningProcess() {

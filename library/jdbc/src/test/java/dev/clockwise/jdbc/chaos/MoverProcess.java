@@ -21,13 +21,11 @@ import javax.sql.DataSource;
 final class MoverProcess {
     private final Shards shards;
     private final Journal journal;
-    private final Breakpoint breakpoint;
     private final Random random;
 
-    private MoverProcess(Shards shards, Journal journal, Breakpoint breakpoint, Random random) {
+    private MoverProcess(Shards shards, Journal journal, Random random) {
         this.shards = shards;
         this.journal = journal;
-        this.breakpoint = breakpoint;
         this.random = random;
     }
 
@@ -37,8 +35,8 @@ final class MoverProcess {
         Map<String, DataSource> databases = new TreeMap<>();
         context.pools().byShard().forEach((id, pool) -> databases.put(id, breakpoint.wrap(id, pool)));
         ChildContext.startDaemon(() -> {
-            MoverProcess mover = new MoverProcess(
-                    context.open(databases), context.journal(), breakpoint, new Random(context.seed()));
+            MoverProcess mover =
+                    new MoverProcess(context.open(databases), context.journal(), new Random(context.seed()));
             while (true) {
                 mover.takeAction();
             }
@@ -105,7 +103,6 @@ final class MoverProcess {
                                 + " rows");
                 movedSlots = progress.movedSlots();
                 movedRows = progress.movedRows();
-                breakpoint.onHandover();
             }
         }
     }

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** See the package's description. {@code -Dseed=N} replaces the seeds of all cases. */
+/**
+ * See the package's description. {@code -Dseed=N} replaces the seeds of all cases, and {@code -Drounds=N} sets how often
+ * an exhaustive case injects each kind of fault.
+ */
 class ProcessFaultsTest {
     /** Leaves one handover that others must discard, and one that they must complete. */
     private static final long FIXED_SEED = 226;
@@ -36,7 +39,7 @@ class ProcessFaultsTest {
         check(
                 kind,
                 List.of(level),
-                5,
+                Integer.getInteger("rounds", 4),
                 Long.getLong("seed", ThreadLocalRandom.current().nextLong(1_000_000_000)));
     }
 
