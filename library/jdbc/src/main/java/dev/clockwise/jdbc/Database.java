@@ -31,7 +31,7 @@ record Database(String id, DataSource dataSource, Dialect dialect, boolean autoC
         } catch (ShardingException e) {
             throw new ShardingException(describe(id, e), e);
         } catch (SQLException e) {
-            throw withId(id, e);
+            throw withMessage(describe(id, e), e);
         }
     }
 
@@ -61,18 +61,18 @@ record Database(String id, DataSource dataSource, Dialect dialect, boolean autoC
 
     /** Returns a driver's exception with this database's ID, as a {@link ConflictException} if a retry may succeed. */
     SQLException translate(SQLException e) {
-        return dialect.isConflict(e) ? new ConflictException(describe(id, e), e) : withId(id, e);
+        return dialect.isConflict(e) ? new ConflictException(describe(id, e), e) : withMessage(describe(id, e), e);
     }
 
     /** Keeps the types by which callers recognize a connection failure. A pool's timeout has no SQL state. */
-    private static SQLException withId(String id, SQLException e) {
+    static SQLException withMessage(String message, SQLException e) {
         if (e instanceof SQLTransientConnectionException) {
-            return new SQLTransientConnectionException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+            return new SQLTransientConnectionException(message, e.getSQLState(), e.getErrorCode(), e);
         }
         if (e instanceof SQLNonTransientConnectionException) {
-            return new SQLNonTransientConnectionException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+            return new SQLNonTransientConnectionException(message, e.getSQLState(), e.getErrorCode(), e);
         }
-        return new SQLException(describe(id, e), e.getSQLState(), e.getErrorCode(), e);
+        return new SQLException(message, e.getSQLState(), e.getErrorCode(), e);
     }
 
     private static String describe(String id, SQLException e) {

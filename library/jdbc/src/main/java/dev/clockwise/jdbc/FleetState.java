@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -41,7 +42,7 @@ record FleetState(Map<String, ShardRecord> shards, List<String> owners) {
                 if (claimants.size() == 1 && hasHighestEpoch(claimants.get(0), records)) {
                     owners[slot] = claimants.get(0);
                 } else if (owners[slot] == null && records.equals(recordsOf(slot, previous))) {
-                    throw explain(fleet, slot, records, claimants);
+                    throw explain(fleet, slot, shards);
                 }
             }
             if (!Arrays.asList(owners).contains(null)) {
@@ -78,17 +79,28 @@ record FleetState(Map<String, ShardRecord> shards, List<String> owners) {
         return Collections.max(records.values(), Comparator.comparingLong(SlotRecord::epoch));
     }
 
-    private static ShardingException explain(
-            Fleet fleet, int slot, Map<String, SlotRecord> records, List<String> claimants) throws ShardingException {
-        SlotRecord latest = latest(records);
-        Database expected = claimants.isEmpty() ? fleet.database(latest.peer()) : null;
-        String problem = expected != null
-                ? expected + " lacks slot " + slot + ", which it was given"
-                : Collections.min(
-                                claimants,
-                                Comparator.comparingLong(id ->
-                                        Objects.requireNonNull(records.get(id)).epoch()))
-                        + " has an outdated copy of slot " + slot;
+    private static ShardingException explain(Fleet fleet, int slot, Map<String, ShardRecord> shards)
+            throws ShardingException {
+        Map<String, SlotRecord> records = recordsOf(slot, shards);
+        Optional<String> outdated = claimants(records).stream()
+                .min(Comparator.comparingLong(
+                        id -> Objects.requireNonNull(records.get(id)).epoch()));
+        if (outdated.isPresent()) {
+            return restored(outdated.get() + " has an outdated copy of slot " + slot);
+        }
+        // The other shards' records can still name a shard that has been removed, whereas the goal is current.
+        List<String> goal = latestGoal(shards).owners();
+        String lastKnown = latest(records).peer();
+        String wanted = goal.isEmpty() ? lastKnown : goal.get(slot);
+        if (!shards.containsKey(wanted) || shards.containsKey(lastKnown)) {
+            return restored(fleet.database(shards.containsKey(wanted) ? lastKnown : wanted) + " lacks slot " + slot
+                    + ", which it was given");
+        }
+        return restored(
+                "unless " + lastKnown + " is still a shard and needs a DataSource, " + wanted + " lacks slot " + slot);
+    }
+
+    private static ShardingException restored(String problem) {
         return new ShardingException(
                 problem + ", so it was replaced, or restored from before a resharding: recover it to"
                         + " a later time, or restore all shards from backups with no resharding between them");

@@ -2,6 +2,8 @@ package dev.clockwise.jdbc;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -103,8 +105,10 @@ record IncomingSlots(String target, SlotRecord copy, List<Integer> slots) {
             checksum = checksum.plus(new SlotRows(table, slots, sizes).read(transaction, true, chunk -> {}));
         }
         if (checksum.rows() > 0 && checksum.sum() != copy.checksum()) {
+            List<String> childrenFirst = new ArrayList<>(catalog.names());
+            Collections.reverse(childrenFirst);
             throw new ShardingException(target + " has a copy from an interrupted handover, which something has changed"
-                    + " since: save those changes, and delete the rows of " + String.join(", ", catalog.names())
+                    + " since: save those changes, and delete the rows of " + String.join(", then ", childrenFirst)
                     + " at "
                     + target + " WHERE clockwise_slot IN (" + Transaction.literals(slots)
                     + "); another shard serves them");

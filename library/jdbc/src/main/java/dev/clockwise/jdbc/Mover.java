@@ -70,6 +70,11 @@ final class Mover {
             } catch (ConflictException e) {
                 backoff.pause(
                         "another process holds a lock (" + e.getMessage() + "): end it, and run the resharding again");
+            } catch (SQLException e) {
+                boolean isFromDriver = !(e instanceof ShardingException) && e.getCause() instanceof SQLException;
+                throw isFromDriver
+                        ? Database.withMessage(e.getMessage() + "; no row was lost, so run the resharding again", e)
+                        : e;
             }
         }
     }

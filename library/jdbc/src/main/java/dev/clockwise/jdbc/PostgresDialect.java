@@ -66,11 +66,13 @@ enum PostgresDialect implements Dialect {
 
     @Override
     public Settings writeSettings(long statementTimeoutMillis) {
-        // The TCP timeout covers a process that stops reading a result. The planner's statistics do not reflect a move.
+        // The TCP timeout covers a process that stops reading a result. The planner's statistics do not reflect a move,
+        // and planning the catalog queries for each handover would take longer than running them.
         long idleMillis = statementTimeoutMillis + 3000;
         String settings = TEXT_SETTINGS + LOCK_TIMEOUT + """
             SET LOCAL statement_timeout = %s; SET LOCAL idle_in_transaction_session_timeout = %s;
-            SET LOCAL tcp_user_timeout = %s; SET LOCAL enable_seqscan = off; SET CONSTRAINTS ALL DEFERRED;
+            SET LOCAL tcp_user_timeout = %s; SET CONSTRAINTS ALL DEFERRED;
+            SET LOCAL enable_seqscan = off; SET LOCAL plan_cache_mode = force_generic_plan;
             SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') <> 'remote_apply'""";
         return new Settings(
                 "", String.format(Locale.ROOT, settings, statementTimeoutMillis, idleMillis, idleMillis), "");

@@ -48,9 +48,10 @@ final class SequenceCheck {
                     Values otherValues = others.get(other);
                     if ((otherValues != null && values.overlaps(otherValues))
                             || (!other.equals(database) && hasFutureValue(other, column, database, values))) {
-                        throw new ShardingException(database + " will generate values of " + column + " that " + other
-                                + " also has or generates: generate IDs in the application, or give all shards the same"
-                                + " increment, different offsets, and a start above the highest ID");
+                        throw new ShardingException(
+                                database + " will generate values of " + column + " that " + other
+                                        + " also has or generates: generate IDs in the application, or give all shards the same"
+                                        + " increment, different offsets, and a start above the highest ID (on MariaDB, with auto_increment_increment and auto_increment_offset)");
                     }
                 }
                 others.put(database, values);

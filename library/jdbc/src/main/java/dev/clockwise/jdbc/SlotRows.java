@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads, copies and deletes the rows of a batch of slots, in chunks of bounded size. Not thread-safe. */
 final class SlotRows {
 
-    private static final int MAX_CHUNK_BYTES = 1 << 20;
+    /** Even after escaping, a chunk fits the buffer of MariaDB's driver, whose next size is 16 MiB. */
+    private static final int MAX_CHUNK_BYTES = 1 << 18;
 
     /** Stays below the drivers' limit on the parameters of a statement. */
     private static final int MAX_CHUNK_VALUES = 16_000;

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /** How much data some slots have, and how long their handover is expected to take. Not thread-safe. */
 final class SlotSizes {
 
-    /* Cautious rates for copying, comparing and deleting. A handover also enforces the pause limit as it runs. */
+    /* Typical rates for copying, comparing and deleting. A handover also enforces the pause limit as it runs. */
     private static final long NANOS_PER_ROW = 40_000;
     private static final long NANOS_PER_BYTE = 40;
 

@@ -137,7 +137,9 @@ final class Transaction implements AutoCloseable {
 
         @Override
         public void close() throws SQLException {
-            statement.close();
+            try (statement) {
+                rows.close(); // first, or MariaDB's driver would load the remaining rows
+            }
         }
     }
 

@@ -66,6 +66,19 @@ class OutdatedProcessTest {
     }
 
     @Test
+    void missingOrEmptiedShardIsNamedAlthoughOthersStillPointToARemovedOne() throws Exception {
+        databases
+                .start(Product.H2, 4, 1)
+                .reshard(TestDatabases.evenly("b", "c"))
+                .run();
+
+        assertThatThrownBy(() -> Shards.open(databases.sources("b")))
+                .hasMessageContaining("no DataSource for the shard c");
+        assertThatThrownBy(() -> Shards.open(Map.of("b", databases.get("b"), "c", databases.get("d"))))
+                .hasMessageStartingWith("c lacks slot");
+    }
+
+    @Test
     void swappedDuplicatedAndForeignDatabasesAreRefused() throws Exception {
         databases.create(Product.H2, 3, TestDatabases.TABLES).prepare(TestDatabases.SCHEMA);
         TestDatabases.SCHEMA.adopt(databases.sources("a", "b"));
