@@ -65,8 +65,9 @@ class ReadmeTest {
 
     @Test
     void everyJavaExampleIsAccountedFor() throws IOException {
-        // LibraryGuideTest runs the first example. The last one, for memcached, needs an etcd server.
-        assertThat(guideBlocks("java")).hasSize(8);
+        // LibraryGuideTest runs the first example, and the GuideTest of clockwise-jdbc the second.
+        // The last one, for memcached, needs an etcd server.
+        assertThat(guideBlocks("java")).hasSize(9);
     }
 
     @Test
@@ -79,7 +80,7 @@ class ReadmeTest {
                                     + a.port() + "\" }\n  - { id: b, address: \"redis://127.0.0.1:"
                                     + b.port() + "\" }\n")
                     .toString();
-            String java = guideBlocks("java").get(1).replace("topology.yaml", topology);
+            String java = guideBlocks("java").get(2).replace("topology.yaml", topology);
             Object[] values = run(java, "source, router, written, read, length");
             try (TopologySource source = (TopologySource) values[0];
                     Router router = (Router) values[1]) {
@@ -103,7 +104,7 @@ class ReadmeTest {
                 "clockwise: 1\nnodes: [{ id: a, address: 'rediss://127.0.0.1:" + FreePorts.take() + "' }]\n");
         Path ca = ExampleFiles.root().resolve("redis/server/src/test/resources/tls/server.crt");
         String java = guideBlocks("java")
-                .get(2)
+                .get(3)
                 .replace("topology.yaml", topology.toString())
                 .replace("ca.pem", ca.toString());
         try (LocalRouter router = (LocalRouter) run(java, "router")[0]) {
@@ -123,7 +124,7 @@ class ReadmeTest {
 
     @Test
     void placementsCompileAndRun() throws Exception {
-        Object[] values = run(guideBlocks("java").get(3), "slots, three, four");
+        Object[] values = run(guideBlocks("java").get(4), "slots, three, four");
         assertThat(((Placement) values[0]).topology().rule()).isEqualTo(SlotsRule.NATIVE);
         Movement move = Movement.of(Placement.of((Topology) values[1]), Placement.of((Topology) values[2]));
         assertThat(move.flows()).extracting(Flow::to).extracting(Node::id).containsOnly("d");
@@ -186,7 +187,7 @@ class ReadmeTest {
 
     @Test
     void dialectAdoptionExampleMovesNoKeys() throws Exception {
-        Object[] values = run(guideBlocks("java").get(4), "servers, kept, none");
+        Object[] values = run(guideBlocks("java").get(5), "servers, kept, none");
         assertThat(((Topology) values[1]).nodes())
                 .allMatch(node -> !node.points().isEmpty());
         assertThat(((Difference) values[2]).share().isZero()).isTrue();
@@ -194,7 +195,7 @@ class ReadmeTest {
 
     @Test
     void keyTypeExampleGivesTheDocumentedOwner() throws Exception {
-        String java = guideBlocks("java").get(5);
+        String java = guideBlocks("java").get(6);
         assertThat(java).contains("// " + ((Node) run(java, "owner")[0]).id() + ",");
     }
 
@@ -243,7 +244,7 @@ class ReadmeTest {
     @Test
     void boundedLoadCompilesAndRuns() throws Exception {
         String ring = "import dev.clockwise.Placement;\nPlacement placement = Placement.ring(\"a\", \"b\");\n";
-        Object[] values = run(ring + guideBlocks("java").get(6), "placement, load, node");
+        Object[] values = run(ring + guideBlocks("java").get(7), "placement, load, node");
         assertThat(((Placement) values[0]).topology().nodes()).contains((Node) values[2]);
         BoundedLoad load = (BoundedLoad) values[1];
         assertThat(load.factor()).isEqualTo("1.25");
