@@ -35,7 +35,7 @@ record Database(String id, DataSource dataSource, Dialect dialect, boolean autoC
         }
     }
 
-    /** Begins a transaction that only reads, without a time limit. */
+    /** Begins a transaction for reading, with exact text conversions and no time limit. */
     Transaction beginRead() throws SQLException {
         return new Transaction(this, Connection.TRANSACTION_READ_COMMITTED, dialect.readSettings());
     }

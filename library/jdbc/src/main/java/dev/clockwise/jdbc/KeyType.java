@@ -6,19 +6,17 @@ import java.util.UUID;
 
 /** The type of the key columns. It decides which text is hashed, so that Java and SQL agree on a key's slot. */
 enum KeyType {
-    INTEGER("42", "-7", "1234567890123"),
-    UUID("0b6f1c1e-7d0a-4c59-9a55-3f2e8d41c7aa", "f47ac10b-58cc-4372-a567-0e02b2c3d479"),
-    TEXT("42", "caf\u00e9", "Ada ");
-
-    private final String samples;
-
-    KeyType(String... samples) {
-        this.samples = String.join(",", samples);
-    }
+    INTEGER,
+    UUID,
+    TEXT;
 
     /** Returns keys with which to compare a table's slot expression with Java's. */
     List<String> samples() {
-        return List.of(samples.split(",", -1));
+        return switch (this) {
+            case INTEGER -> List.of("42", "-7", "1234567890123");
+            case UUID -> List.of("0b6f1c1e-7d0a-4c59-9a55-3f2e8d41c7aa", "f47ac10b-58cc-4372-a567-0e02b2c3d479");
+            case TEXT -> List.of("42", "caf\u00e9", "Ada ");
+        };
     }
 
     /** Returns the text that the database makes of a key in a column of this type. */

@@ -91,7 +91,7 @@ public final class Resharding {
     }
 
     /**
-     * Returns a copy that waits between batches, so that this process moves at most so many rows per second on average.
+     * Returns a copy that waits between batches, to limit the average number of rows that this process moves per second.
      * By default, there is no limit.
      *
      * @throws IllegalArgumentException if the rate is not positive

@@ -30,7 +30,7 @@ public record ShardStatus(List<Shard> shards, List<Handover> handovers, int slot
     public record Shard(String id, int slots, Map<String, Long> rows) {}
 
     /**
-     * A batch of slots whose rows have been copied. The next resharding or query on every shard settles it.
+     * A batch of slots whose rows have been copied. The next resharding or cancellation settles it.
      *
      * @param committed whether the source has given the slots up. If not, it still serves them
      */

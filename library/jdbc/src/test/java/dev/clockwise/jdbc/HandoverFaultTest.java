@@ -144,7 +144,7 @@ class HandoverFaultTest {
     }
 
     @OnServers
-    void moverThatHasLostItsSourceConnectionCannotOverwriteALaterMove(Product product) throws Exception {
+    void outdatedCopyOfAMoverThatHasLostItsSourceConnectionIsDiscarded(Product product) throws Exception {
         Shards shards = databases.start(product, 2, USERS);
         mover.after("b", COPY).on("b", Interceptor.COMMIT, () -> {
             mover.connection("a").abort(Runnable::run);
