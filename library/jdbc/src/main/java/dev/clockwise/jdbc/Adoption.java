@@ -61,7 +61,7 @@ record Adoption(Fleet fleet, SlotFunction function, List<String> moduloShards) {
         // Of several processes, the one that creates the first shard decides.
         for (Database database : fleet.databases()) {
             if (!records.containsKey(database.id())) {
-                ShardRecord.create(database, fleetId, function, owners);
+                ControlTables.initialize(database, fleetId, function, owners);
             }
         }
         // Adoption has generation 1, below that of any resharding that another process may have begun by now.

@@ -3,7 +3,7 @@ package dev.clockwise.jdbc;
 import java.time.Duration;
 import java.util.List;
 
-/** Chooses how many slots a handover takes, from the pauses of the earlier ones. Not thread-safe. */
+/** Chooses how many slots a handover takes, from the rate limit and the pauses of the earlier ones. Not thread-safe. */
 final class BatchSizer {
 
     /** Keeps a handover within PostgreSQL's default lock table. */
@@ -12,7 +12,7 @@ final class BatchSizer {
     private static final double MAX_FACTOR = 8;
 
     private final MovePlan plan;
-    private final long maxRows;
+    private final long maxRowsPerSecond;
 
     /** The size of the next batch, as a multiple of what the expected rates allow. */
     private double factor = 0.25;
@@ -23,9 +23,9 @@ final class BatchSizer {
      */
     private double overheadNanos;
 
-    BatchSizer(MovePlan plan, long maxRows) {
+    BatchSizer(MovePlan plan, long maxRowsPerSecond) {
         this.plan = plan;
-        this.maxRows = maxRows;
+        this.maxRowsPerSecond = maxRowsPerSecond;
     }
 
     /** Returns the next batch, which is a prefix of the slots and has at least one. */
@@ -36,12 +36,17 @@ final class BatchSizer {
         for (int slot : slots.subList(0, Math.min(MAX_SLOTS, slots.size()))) {
             nanos += plan.sizes().expectedNanos(slot) + plan.batchNanos() / MAX_SLOTS;
             rows += plan.sizes().rows(slot);
-            if (length > 0 && (nanos > factor * plan.batchNanos() || rows > maxRows)) {
+            if (length > 0 && (nanos > factor * plan.batchNanos() || rows > maxRowsPerSecond)) {
                 break;
             }
             length++;
         }
         return slots.subList(0, length);
+    }
+
+    /** Returns how long a batch and the wait after it must take together, to keep the rate limit. */
+    Duration minDuration(long rows) {
+        return Duration.ofNanos((long) (rows * 1e9 / maxRowsPerSecond));
     }
 
     void onSuccess(List<Integer> batch, Duration pause) {

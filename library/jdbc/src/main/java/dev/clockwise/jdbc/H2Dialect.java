@@ -70,7 +70,7 @@ enum H2Dialect implements Dialect {
 
     @Override
     public long lockGeneration(Transaction transaction) throws SQLException {
-        return ShardRecord.generation(transaction, " FOR UPDATE");
+        return ControlTables.generation(transaction, " FOR UPDATE");
     }
 
     @Override

@@ -50,7 +50,7 @@ record IncomingSlots(String target, SlotRecord copy, List<Integer> slots) {
         }
         Map<Integer, SlotRecord> atSource;
         try (Transaction source = fleet.database(copy.peer()).beginWrite()) {
-            ShardRecord.forceFlush(source);
+            ControlTables.forceFlush(source);
             source.update(
                     "UPDATE clockwise_slot SET epoch = epoch + 1 WHERE state = 'OWNED' AND epoch = ? AND slot IN ("
                             + Transaction.literals(slots) + ")",

@@ -113,7 +113,7 @@ enum MariaDbDialect implements Dialect {
 
     @Override
     public long lockGeneration(Transaction transaction) throws SQLException {
-        return ShardRecord.generation(transaction, " LOCK IN SHARE MODE");
+        return ControlTables.generation(transaction, " LOCK IN SHARE MODE");
     }
 
     @Override

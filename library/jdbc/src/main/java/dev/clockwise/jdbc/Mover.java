@@ -83,7 +83,7 @@ final class Mover {
     private boolean runRound(MovePlan plan, FleetState state, BatchSizer sizer) throws SQLException {
         for (Database database : fleet.databases(plan.goal().owners())) {
             if (!state.shards().containsKey(database.id())) {
-                ShardRecord.create(database, state.fleetId(), state.function(), state.owners());
+                ControlTables.initialize(database, state.fleetId(), state.function(), state.owners());
             }
         }
         Map<MovePlan.Route, List<Integer>> routes = plan.measure(fleet, state);
@@ -146,8 +146,7 @@ final class Mover {
             sizer.onSuccess(batch, result.pause());
             progress = progress.plus(result, batch.size());
             listener.accept(progress);
-            long dueNanos = (long) (result.rows() * 1e9 / maxRowsPerSecond);
-            Backoff.sleep(Duration.ofNanos(dueNanos - (System.nanoTime() - startNanos)));
+            Backoff.sleep(sizer.minDuration(result.rows()).minusNanos(System.nanoTime() - startNanos));
             backoff = new Backoff(timeout);
         }
     }
@@ -183,7 +182,7 @@ final class Mover {
     private static boolean isDurablySettled(Fleet fleet, FleetState state) throws SQLException {
         for (Database database : fleet.databases(state.shards().keySet())) {
             try (Transaction transaction = database.beginWrite()) {
-                ShardRecord.forceFlush(transaction);
+                ControlTables.forceFlush(transaction);
                 if (!SlotRecord.query(transaction, SlotRecord.SELECT + " WHERE state = 'INCOMING'")
                         .isEmpty()) {
                     return false;

@@ -115,7 +115,7 @@ enum PostgresDialect implements Dialect {
     public long lockGeneration(Transaction transaction) throws SQLException {
         // Unlike a shared row lock, a table lock queues behind a waiting writer.
         transaction.update("LOCK TABLE clockwise_shard IN SHARE MODE");
-        return ShardRecord.generation(transaction, "");
+        return ControlTables.generation(transaction, "");
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class ShardSchema {
             Catalog catalog = readCatalog(transaction);
             SlotFunction function = function(catalog);
             List<String> statements = new ArrayList<>();
-            ShardRecord.tableDefinitions(dialect).forEach((name, definition) -> {
+            ControlTables.definitions(dialect).forEach((name, definition) -> {
                 if (resolve(name, existing).isEmpty()) {
                     statements.add(definition);
                 }

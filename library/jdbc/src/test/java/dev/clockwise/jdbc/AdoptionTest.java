@@ -143,7 +143,7 @@ class AdoptionTest {
         databases.execute("b", "CREATE PUBLICATION everything FOR ALL TABLES");
 
         assertThat(shards.reshard(Map.of("b", 1)).run().movedRows()).isEqualTo(40);
-        assertThat(ShardRecord.tableDefinitions(MariaDbDialect.INSTANCE).values())
+        assertThat(ControlTables.definitions(MariaDbDialect.INSTANCE).values())
                 .allMatch(sql -> sql.contains("PRIMARY KEY"));
     }
 }

@@ -181,13 +181,20 @@ class RefusalTest {
     }
 
     @OnServers
-    void slotThatWouldPauseForTooLongIsRefused(Product product) throws Exception {
+    void slotThatWouldPauseLongerThanAllowedIsRefused(Product product) throws Exception {
         Shards shards = databases.start(product, 2, 1);
         databases.execute("a", "INSERT INTO orders (id, user_id) SELECT slot + 2, 1 FROM clockwise_slot");
 
         assertRefused(
                 shards.reshard(Map.of("b", 1)).withMaxPause(Duration.ofMillis(20)),
                 "at a has 4,098 rows in users, orders, and would pause");
+
+        // The estimate depends only on the rows, and the same one decides the refusal.
+        Resharding resharding = shards.reshard(Map.of("b", 1));
+        Duration expected = resharding.preview().expectedPause();
+        assertRefused(resharding.withMaxPause(expected.minusMillis(1)), "about " + expected.toMillis() + " ms");
+        assertThat(resharding.withMaxPause(expected.plusMillis(1)).preview().expectedPause())
+                .isEqualTo(expected);
     }
 
     @OnServers
