@@ -3,7 +3,7 @@ package dev.clockwise.jdbc;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
 
-/** Another process held a lock or changed a record first. Nothing was changed, and the operation may be repeated. */
+/** Another process held a lock or changed a record first. The transaction is rolled back, and may be repeated. */
 final class ConflictException extends SQLTransientException {
 
     ConflictException(String message) {

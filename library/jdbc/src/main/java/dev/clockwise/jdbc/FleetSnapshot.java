@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class FleetSnapshot implements AutoCloseable {
 
     private final List<Transaction> transactions = new ArrayList<>();
+
+    /** The transactions at shards that own a slot. An outdated router also names shards that have lost all of theirs. */
+    private final List<Transaction> atOwners = new ArrayList<>();
+
     private final List<IncomingSlots> incoming = new ArrayList<>();
     private final BitSet owned = new BitSet();
     private boolean hasDuplicate;
@@ -81,6 +85,9 @@ final class FleetSnapshot implements AutoCloseable {
             Map<Integer, SlotRecord> records =
                     SlotRecord.query(transaction, SlotRecord.SELECT + " WHERE state <> 'AWAY'");
             incoming.addAll(IncomingSlots.among(transaction.database().id(), records));
+            if (records.values().stream().anyMatch(SlotRecord::isOwned)) {
+                atOwners.add(transaction);
+            }
             for (int slot : SlotRecord.slotsWhere(records, SlotRecord::isOwned)) {
                 hasDuplicate |= owned.get(slot);
                 owned.set(slot);
@@ -90,7 +97,7 @@ final class FleetSnapshot implements AutoCloseable {
 
     private <T extends @Nullable Object> List<T> run(TransactionWork<T> work) throws SQLException {
         List<T> results = new ArrayList<>();
-        for (Transaction transaction : transactions) {
+        for (Transaction transaction : atOwners) {
             results.add(work.run(transaction.connection()));
             transaction.commit();
         }

@@ -111,7 +111,7 @@ final class Handover {
                 .difference(plan.catalog())
                 .isPresent()) {
             throw new ShardingException("the schema of " + transaction.database()
-                    + " has changed during the resharding:" + " run it again when all shards have the same schema");
+                    + " has changed during the resharding: run it again when all shards have the same schema");
         }
     }
 

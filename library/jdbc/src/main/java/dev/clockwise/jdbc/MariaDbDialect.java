@@ -158,7 +158,7 @@ enum MariaDbDialect implements Dialect {
     @Override
     public String constraintsQuery() {
         return """
-            SELECT TABLE_NAME, CONCAT('UNIQUE (', GROUP_CONCAT(COLUMN_NAME ORDER BY SEQ_IN_INDEX), ')')
+            SELECT TABLE_NAME, CONCAT('UNIQUE (', GROUP_CONCAT(CONCAT_WS(' ', COLUMN_NAME, SUB_PART) ORDER BY SEQ_IN_INDEX), ')')
             FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME IN (%s) AND NOT NON_UNIQUE
             GROUP BY TABLE_NAME, INDEX_NAME
             UNION SELECT TABLE_NAME, CONCAT('CHECK (', CHECK_CLAUSE, ')')

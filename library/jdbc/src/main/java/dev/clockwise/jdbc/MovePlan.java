@@ -42,7 +42,7 @@ record MovePlan(FleetState state, Goal goal, Catalog catalog, SlotSizes sizes, D
         Catalog catalog = SchemaCheck.check(involved, state.function());
         MovePlan plan = new MovePlan(state, goal, catalog, new SlotSizes(), maxPause);
         if (!state.slotsToMove(goal).isEmpty()) {
-            for (Database database : plan.newShards(fleet)) {
+            for (Database database : plan.newShards(fleet, state)) {
                 requireEmpty(database, catalog);
             }
             SequenceCheck.check(involved, catalog.names());
@@ -66,10 +66,19 @@ record MovePlan(FleetState state, Goal goal, Catalog catalog, SlotSizes sizes, D
         }
     }
 
+    /**
+     * Returns whether another call has stored the latest goal since this plan was begun. Its generation can be lower than
+     * that of this plan's goal, which is stored only after the checks.
+     */
+    boolean isSupersededBy(Goal latest) {
+        return latest.generation() != goal.generation()
+                && latest.generation() > state.goal().generation();
+    }
+
     /** Returns the databases of the goal that are not shards yet. */
-    List<Database> newShards(Fleet fleet) throws ShardingException {
+    List<Database> newShards(Fleet fleet, FleetState current) throws ShardingException {
         return fleet.databases(goal.owners().stream()
-                .filter(id -> !state.shards().containsKey(id))
+                .filter(id -> !current.shards().containsKey(id))
                 .toList());
     }
 

@@ -3,7 +3,6 @@ package dev.clockwise.jdbc;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,13 +22,16 @@ final class Mover {
     private final Duration timeout;
     private final long maxRowsPerSecond;
     private final Consumer<Resharding.Progress> listener;
-    private final Map<Integer, Integer> overrunsBySlot = new HashMap<>();
+
     private Resharding.Progress progress = new Resharding.Progress(0, 0, 0, Duration.ZERO);
 
     /** Starts again whenever a slot has moved. */
     private Backoff backoff;
 
     private long lockTimeoutMillis = MIN_LOCK_TIMEOUT_MILLIS;
+
+    /** The handovers of a single slot that have exceeded the pause limit since a slot last moved. */
+    private int overruns;
 
     Mover(Fleet fleet, Duration timeout, long maxRowsPerSecond, Consumer<Resharding.Progress> listener) {
         this.fleet = fleet;
@@ -51,7 +53,7 @@ final class Mover {
         while (true) {
             try {
                 FleetState state = FleetState.read(fleet);
-                if (state.goal().generation() > plan.goal().generation()) {
+                if (plan.isSupersededBy(state.goal())) {
                     if (weights == null || !state.goal().satisfies(weights)) {
                         throw new ShardingException(
                                 "another call has " + (state.goal().owners().isEmpty() ? "canceled" : "replaced")
@@ -81,10 +83,8 @@ final class Mover {
 
     /** Returns whether the goal had been reached when the state was read. */
     private boolean runRound(MovePlan plan, FleetState state, BatchSizer sizer) throws SQLException {
-        for (Database database : fleet.databases(plan.goal().owners())) {
-            if (!state.shards().containsKey(database.id())) {
-                ControlTables.initialize(database, state.fleetId(), state.function(), state.owners());
-            }
+        for (Database database : plan.newShards(fleet, state)) {
+            ControlTables.initialize(database, state.fleetId(), state.function(), state.owners());
         }
         Map<MovePlan.Route, List<Integer>> routes = plan.measure(fleet, state);
         if (!state.isPublished(plan.goal())) {
@@ -93,10 +93,12 @@ final class Mover {
             return false;
         }
         int remaining = state.slotsToMove(plan.goal()).size();
-        if (remaining < progress.remainingSlots()) {
-            backoff = new Backoff(timeout); // another mover has made progress
-        }
+        boolean hasOtherMoverProgressed = remaining < progress.remainingSlots();
         progress = progress.withRemaining(remaining);
+        if (hasOtherMoverProgressed) {
+            listener.accept(progress);
+            backoff = new Backoff(timeout);
+        }
         settle(fleet, state);
         if (routes.isEmpty()) {
             return state.incoming().isEmpty() && isDurablySettled(fleet, state);
@@ -127,7 +129,7 @@ final class Mover {
                         + " allow a longer pause, and run the resharding again");
             } catch (Handover.PauseExceededException e) {
                 sizer.onFailure();
-                if (batch.size() == 1 && overrunsBySlot.merge(batch.get(0), 1, Integer::sum) == MAX_OVERRUNS) {
+                if (batch.size() == 1 && ++overruns == MAX_OVERRUNS) {
                     throw new ShardingException("slot " + batch.get(0) + " stays at " + route.source()
                             + ", because moving its rows of "
                             + String.join(", ", plan.catalog().names())
@@ -143,6 +145,7 @@ final class Mover {
         long startNanos = System.nanoTime();
         Handover.Result result = Handover.run(plan, route.source(), route.target(), batch, lockTimeoutMillis);
         if (result.slots() > 0) {
+            overruns = 0;
             sizer.onSuccess(batch, result.pause());
             progress = progress.plus(result, batch.size());
             listener.accept(progress);

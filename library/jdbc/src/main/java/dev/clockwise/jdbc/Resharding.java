@@ -103,7 +103,7 @@ public final class Resharding {
         return new Resharding(fleet, timeout, weights, maxPause, maxRowsPerSecond, listener);
     }
 
-    /** Returns a copy that calls a listener after each batch, on the thread of {@link #run}, while no key waits. */
+    /** Returns a copy that calls a listener whenever slots have moved, on the thread of {@link #run}, while no key waits. */
     public Resharding withProgress(Consumer<Progress> listener) {
         return new Resharding(fleet, timeout, weights, maxPause, maxRowsPerSecond, Objects.requireNonNull(listener));
     }

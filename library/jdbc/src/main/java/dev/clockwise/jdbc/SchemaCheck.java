@@ -36,7 +36,8 @@ final class SchemaCheck {
             for (Table table : catalog.tables()) {
                 if (!catalog.hasSlotReference(table)) {
                     throw new ShardingException(database + ": the table " + table.name() + " lacks a foreign key to"
-                            + " clockwise_present_slot that does not cascade: run the statements of ShardSchema.ddl");
+                            + " clockwise_present_slot that does not cascade, or this user cannot see it: run the statements of"
+                            + " ShardSchema.ddl, or connect with all privileges");
                 }
                 checkSlotExpression(transaction, table, function);
             }
@@ -45,8 +46,7 @@ final class SchemaCheck {
     }
 
     /** Has the database compute the slots of some keys with the table's own expression. */
-    private static void checkSlotExpression(Transaction transaction, Table table, SlotFunction function)
-            throws SQLException {
+    static void checkSlotExpression(Transaction transaction, Table table, SlotFunction function) throws SQLException {
         String expression = table.slotColumn().map(Column::expression).orElseThrow();
         String type = function.keyType() == KeyType.INTEGER ? "DECIMAL(20)" : "VARCHAR(64)";
         String sql = "SELECT " + expression + " FROM (SELECT CAST(? AS " + type + ") AS "
@@ -55,8 +55,8 @@ final class SchemaCheck {
             if (table.key().keyType() != function.keyType()
                     || transaction.query(sql, row -> row.getInt(1), key).get(0) != function.slotOf(key)) {
                 throw new ShardingException(
-                        transaction.database() + ": " + table.name() + ".clockwise_slot does not" + " compute "
-                                + function + ": use a UTF-8 database, and create the column with ShardSchema.ddl");
+                        transaction.database() + ": " + table.name() + ".clockwise_slot does not compute " + function
+                                + ": call ShardSchema.ddl and adopt with the same byHash or byModulo as the first time, on a UTF-8 database");
             }
         }
     }

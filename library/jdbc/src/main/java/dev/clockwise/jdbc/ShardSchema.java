@@ -45,7 +45,7 @@ public final class ShardSchema {
      * Returns a schema for databases whose rows are already divided by {@code Math.floorMod(key, n)}. The slot is the key
      * modulo the largest multiple of n up to 4,096.
      *
-     * @param shardIds the n shards, starting with the one for the remainder 0
+     * @param shardIds the n shards, starting with the one for the remainder 0. Keep this list after a resharding
      * @throws IllegalArgumentException unless there are 1 to 4,096
      */
     public static ShardSchema byModulo(List<String> shardIds) {
@@ -70,9 +70,9 @@ public final class ShardSchema {
     /**
      * Checks the tables of a database, and returns the statements that it still needs: for three control tables, and for
      * a generated column, an index and a foreign key in each sharded table. It changes nothing. Run the same statements on
-     * every shard, including later ones. Adding the column rewrites a table, and blocks its writers meanwhile.
+     * every shard, including later ones. Adding the column rewrites a table, and blocks its users meanwhile.
      *
-     * @throws ShardingException if a table is missing, or its rows could not be moved safely
+     * @throws ShardingException if a table is missing, is sharded by another function, or could not be moved safely
      */
     public List<String> ddl(DataSource dataSource) throws SQLException {
         try (Transaction transaction = Database.connect("database", dataSource).beginRead()) {
@@ -95,6 +95,8 @@ public final class ShardSchema {
                 if (table.slotColumn().isEmpty()) {
                     statements.addAll(dialect.addSlotColumn(
                             name, function.expression(dialect, table.key().name())));
+                } else {
+                    SchemaCheck.checkSlotExpression(transaction, table, function);
                 }
                 if (!catalog.hasSlotReference(table)) {
                     statements.add("ALTER TABLE " + name

@@ -67,7 +67,7 @@ final class ShardedConnection implements InvocationHandler {
                 return ShardedStatement.open(this, proxy, call);
             }
             case "getMetaData" -> {
-                return session.metadata();
+                return ShardedResult.wrapMetadata(session.metadata(), proxy);
             }
             case "getAutoCommit" -> {
                 return autoCommit;

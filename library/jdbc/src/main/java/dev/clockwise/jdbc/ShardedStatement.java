@@ -2,6 +2,7 @@ package dev.clockwise.jdbc;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -9,6 +10,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientException;
 import java.sql.SQLTransientException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -66,7 +68,7 @@ final class ShardedStatement implements InvocationHandler {
                 return call.applyIdentity(proxy);
             }
             case "isClosed" -> {
-                return isClosed || connection.isClosed();
+                return isClosed || connection.isClosed() || (statement != null && statement.isClosed());
             }
             case "close" -> {
                 close();
@@ -80,7 +82,7 @@ final class ShardedStatement implements InvocationHandler {
                 if (isClosed) {
                     throw new SQLNonTransientException("the statement is closed", "HY010");
                 }
-                return invokeWhileOpen(proxy, call);
+                return ShardedResult.wrapIfResultSet(invokeWhileOpen(proxy, call), (Statement) proxy);
             }
         }
     }
@@ -129,8 +131,18 @@ final class ShardedStatement implements InvocationHandler {
             } catch (SQLException rollbackFailure) {
                 e.addSuppressed(rollbackFailure);
             }
-            throw e;
+            throw e instanceof BatchUpdateException batch ? asRolledBack(batch) : e;
         }
+    }
+
+    /** The driver's update counts include statements that the rollback has undone. */
+    private static BatchUpdateException asRolledBack(BatchUpdateException e) {
+        long[] counts = new long[e.getLargeUpdateCounts().length];
+        Arrays.fill(counts, Statement.EXECUTE_FAILED);
+        BatchUpdateException rolledBack =
+                new BatchUpdateException(e.getMessage(), e.getSQLState(), e.getErrorCode(), counts, e);
+        rolledBack.setNextException(e.getNextException());
+        return rolledBack;
     }
 
     private @Nullable Object run(Statement prepared, JdbcCall call) throws SQLException {

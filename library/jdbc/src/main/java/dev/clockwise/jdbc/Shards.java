@@ -66,7 +66,7 @@ public final class Shards {
 
     /**
      * Runs a transaction at the shard that owns a key. It commits if the work returns, and rolls back if the work throws.
-     * The work runs once, and its first statement waits while the key's slot moves.
+     * The work runs once, and its first statement waits while the key's slot moves. It must not close the connection.
      *
      * <p>The statements should use only that key's rows, and unsharded tables. The isolation level is the data source's,
      * unless the work sets another before its first statement.

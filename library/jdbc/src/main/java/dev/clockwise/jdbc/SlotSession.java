@@ -3,6 +3,7 @@ package dev.clockwise.jdbc;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTransientException;
 import java.sql.Savepoint;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class SlotSession {
     private final Map<Database, Connection> connections = new HashMap<>();
 
     private volatile @Nullable Connection current;
+    private volatile boolean isAborted;
     private State state = State.IDLE;
     private @Nullable Object key;
     private int slot;
@@ -113,8 +115,16 @@ final class SlotSession {
             Database database = router.owner(slot);
             try {
                 SlotRecord record = tryLock(database);
+                if (isAborted) {
+                    close();
+                    throw new SQLNonTransientConnectionException(
+                            "the connection was aborted; no statement has run", "08003");
+                }
                 if (record != null && record.isOwned()) {
                     return;
+                }
+                if (record == null && !router.owner(slot).equals(database)) {
+                    continue; // finding the new owner can have taken longer than the timeout
                 }
                 if (record != null && !record.isIncoming()) {
                     if (++redirects <= router.fleet().databases().size()) {
@@ -187,7 +197,7 @@ final class SlotSession {
         return connection;
     }
 
-    /** Ends an attempt that has run no statement. While it waits, the session does not keep a pool's connection. */
+    /** Ends an attempt that has run no statement. The pool gets its connection back, unless a statement is open. */
     private void leave(Database database) {
         current = null;
         Connection connection = connections.get(database);
@@ -276,6 +286,7 @@ final class SlotSession {
 
     /** Breaks the current connection. Unlike the other methods, it may be called from another thread. */
     void abort(Executor executor) throws SQLException {
+        isAborted = true;
         Connection connection = current;
         if (connection != null) {
             connection.abort(executor);

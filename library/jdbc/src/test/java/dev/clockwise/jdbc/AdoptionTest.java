@@ -136,6 +136,17 @@ class AdoptionTest {
     }
 
     @Test
+    void tableThatIsAddedLaterGetsNoDdlForAnotherSlotFunction() throws Exception {
+        databases.start(Product.H2, 2, 1);
+        for (String id : List.of("a", "b")) {
+            databases.execute(id, "CREATE TABLE notes (user_id BIGINT NOT NULL)");
+
+            assertThatThrownBy(() -> BY_MODULO.withTable("notes", "user_id").ddl(databases.get(id)))
+                    .hasMessageContaining("does not compute MODULO", "same byHash or byModulo");
+        }
+    }
+
+    @Test
     @Tag("long")
     void controlTablesHaveThePrimaryKeysThatAPublicationNeeds() throws Exception {
         Shards shards = databases.start(Product.POSTGRESQL, 2, 20);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -330,6 +331,21 @@ class HandoverFaultTest {
 
         assertThat(databases.count("a", "orders")).isOne();
         assertThat(databases.count("b", "orders")).isZero();
+    }
+
+    @Test
+    void reshardingStopsSoonIfEveryBatchOverruns() throws Exception {
+        databases.start(Product.H2, 2, 1);
+        for (int i = 0; i < 30; i++) {
+            mover.on("a", "DELETE FROM clockwise_present_slot", () -> Thread.sleep(120));
+        }
+        Resharding resharding = mover.open(databases.sources()).reshard(Map.of("b", 1));
+
+        assertThatThrownBy(resharding.withMaxPause(Duration.ofMillis(100))::run)
+                .hasMessageContaining("longer than 100 ms");
+
+        assertThat(mover.count("DELETE FROM clockwise_present_slot WHERE slot IN ("))
+                .isLessThan(15);
     }
 
     private void crashAt(CrashPoint point) {

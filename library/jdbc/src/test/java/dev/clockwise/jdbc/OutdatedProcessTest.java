@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -45,10 +46,23 @@ class OutdatedProcessTest {
         Shards.open(databases.sources()).reshard(TestDatabases.evenly("b", "c")).run();
         databases.get("a").close();
 
+        // A pool can use up the whole timeout before it reports that its database is down.
+        Shards withoutTimeLeft = shards.withTimeout(Duration.ZERO);
         for (long user = 1; user <= 50; user++) {
-            assertThat(TestDatabases.visit(shards, user)).isOne();
+            assertThat(TestDatabases.visit(withoutTimeLeft, user)).isOne();
         }
         assertThat(TestDatabases.countOnEveryShard(querying, "users")).isEqualTo(50);
+    }
+
+    @Test
+    void queryOnEveryShardLeavesOutOneThatHasLostAllSlots() throws Exception {
+        databases.start(Product.H2, 2, 1).reshard(Map.of("a", 63, "b", 1)).run();
+        Shards outdated = Shards.open(databases.sources());
+        Shards.open(databases.sources()).reshard(Map.of("a", 1)).run();
+
+        assertThat(outdated.<List<String>>onEveryShard(
+                        connection -> TestDatabases.query(connection, "SELECT shard_id FROM clockwise_shard")))
+                .containsExactly(List.of("a"));
     }
 
     @Test

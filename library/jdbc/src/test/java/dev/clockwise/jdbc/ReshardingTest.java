@@ -128,6 +128,38 @@ class ReshardingTest {
     }
 
     @Test
+    void cancellationDuringTheChecksStopsTheMoverWhicheverGenerationIsHigher() throws Exception {
+        Shards shards = databases.start(Product.H2, 2, 1);
+        Interceptor mover = new Interceptor().on("a", "SELECT clockwise_slot, COUNT(*)", () -> {
+            shards.cancelResharding();
+            databases.execute("a", "UPDATE clockwise_shard SET generation = " + (1L << 32)); // the lowest random bits
+        });
+
+        assertThatThrownBy(mover.open(databases.sources()).reshard(Map.of("a", 63, "b", 1))::run)
+                .hasMessageContaining("canceled this resharding after 0 slots");
+
+        assertThat(shards.unfinishedResharding()).isEmpty();
+    }
+
+    @Test
+    void progressReachesZeroIfAnotherProcessMovesTheLastSlots() throws Exception {
+        Shards shards = databases.start(Product.H2, 2, 1);
+        Resharding resharding = shards.reshard(Map.of("a", 15, "b", 1));
+        Interceptor mover = new Interceptor()
+                .after("b", "UPDATE clockwise_slot SET state = 'OWNED'")
+                .on("b", Interceptor.COMMITTED, resharding::run);
+        List<Resharding.Progress> reports = new ArrayList<>();
+
+        Resharding.Progress done = mover.open(databases.sources())
+                .reshard(Map.of("a", 15, "b", 1))
+                .withProgress(reports::add)
+                .run();
+
+        assertThat(done.movedSlots()).isLessThan(256);
+        assertThat(reports).last().isEqualTo(done);
+    }
+
+    @Test
     void rateLimitBoundsABatchAndAnInterruptLeavesTheGoalToResume() throws Exception {
         Shards shards = databases.start(Product.H2, 2, 4000);
         List<Long> movedRows = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -270,6 +271,65 @@ class ShardedDataSourceTest {
             assertThatThrownBy(() -> connection.setSchema("other")).isInstanceOf(SQLFeatureNotSupportedException.class);
             assertThat(connection.createStatement().getConnection()).isSameAs(connection);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void resultsAndMetadataLeadBackToTheCheckedConnection(Product product) throws Exception {
+        Shards shards = databases.start(product, 1, 1);
+        try (Connection connection = TestDatabases.connect(shards, 1);
+                Statement statement = connection.createStatement()) {
+            assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
+            assertThat(connection.getMetaData().getTableTypes().getStatement()).isNull();
+            statement.executeUpdate("UPDATE users SET visits = 1", Statement.RETURN_GENERATED_KEYS);
+            assertThat(statement.getGeneratedKeys().getStatement()).isSameAs(statement);
+            statement.execute("SELECT id FROM users");
+            assertThat(statement.getResultSet().getStatement()).isSameAs(statement);
+            assertThat(statement.getResultSet()).isEqualTo(statement.getResultSet());
+
+            ResultSet rows = statement.executeQuery("SELECT id FROM users");
+            assertThat(rows.getStatement()).isSameAs(statement);
+            statement.closeOnCompletion();
+            rows.close();
+            assertThat(statement.isClosed()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failedBatchInAutoCommitModeReportsNoRowAsWritten(Product product) throws Exception {
+        Shards shards = databases.start(product, 1, 1);
+        try (Connection connection = TestDatabases.connect(shards, 1);
+                Statement batch = connection.createStatement()) {
+            for (int id : List.of(2, 1, 3)) {
+                batch.addBatch("INSERT INTO orders (id, user_id) VALUES (" + id + ", 1)");
+            }
+
+            assertThatThrownBy(batch::executeBatch).isInstanceOfSatisfying(BatchUpdateException.class, e -> {
+                assertThat(e.getUpdateCounts()).hasSize(3).containsOnly(Statement.EXECUTE_FAILED);
+                assertThat(e.getSQLState()).startsWith("23");
+            });
+        }
+        assertThat(databases.count("a", "orders")).isOne();
+    }
+
+    @Test
+    void statementThatWaitsForItsSlotDoesNotRunAfterAnAbort() throws Exception {
+        databases.start(Product.H2, 1, 1);
+        Interceptor client = new Interceptor();
+        try (Connection connection = TestDatabases.connect(client.open(databases.sources()), 1);
+                Connection mover = databases.get("a").getConnection()) {
+            mover.setAutoCommit(false);
+            TestDatabases.update(mover, "UPDATE clockwise_slot SET epoch = 1");
+            client.after("a", SlotRecord.SELECT).on("a", SlotRecord.SELECT, () -> {
+                connection.abort(Runnable::run);
+                mover.rollback();
+            });
+
+            assertThatThrownBy(() -> TestDatabases.update(connection, "UPDATE users SET visits = 1"))
+                    .hasMessageContaining("aborted");
+        }
+        assertThat(databases.query("a", "SELECT visits FROM users")).containsExactly("0");
     }
 
     @Test
