@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ShardedDataSourceTest {
 
@@ -133,33 +134,28 @@ class ShardedDataSourceTest {
         }
     }
 
-    /** The snapshot precedes the lock by microseconds. A metadata query in the transaction widens that gap. */
-    @Test
+    /** The snapshot precedes the lock by microseconds. An earlier query in the transaction widens that gap. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE users SET visits = 1", "INSERT INTO orders (id, user_id) VALUES (2, 1)"})
     @Tag("long")
-    void postgresSnapshotFromBeforeAHandoverReadsTheRowAndCannotWrite() throws Exception {
+    void postgresSnapshotFromBeforeAHandoverReadsTheRowAndCannotWrite(String write) throws Exception {
         Shards shards = databases.start(Product.POSTGRESQL, 2, 1);
-        try (Connection updater = withOpenSnapshot(shards);
-                Connection inserter = withOpenSnapshot(shards)) {
+        Interceptor client = new Interceptor();
+        client.on("a", "SELECT pg_try_advisory_xact_lock_shared", () -> {
+            TestDatabases.query(client.connection("a"), "SELECT 1");
             shards.reshard(Map.of("b", 1)).run();
+        });
+        try (Connection connection = TestDatabases.connect(client.open(databases.sources()), 1)) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            connection.setAutoCommit(false);
 
-            assertThat(TestDatabases.query(updater, "SELECT name FROM users")).containsExactly("user 1");
-            assertThat(List.of(
-                            catchThrowable(() -> TestDatabases.update(updater, "UPDATE users SET visits = 1")),
-                            catchThrowable(() ->
-                                    TestDatabases.update(inserter, "INSERT INTO orders (id, user_id) VALUES (2, 1)"))))
-                    .allMatch(failure ->
-                            failure instanceof SQLException e && e.getSQLState().equals("40001"));
+            assertThat(TestDatabases.query(connection, "SELECT name FROM users"))
+                    .containsExactly("user 1");
+            assertThat(databases.count("a", "users")).isZero();
+            assertThatThrownBy(() -> TestDatabases.update(connection, write))
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("40001"));
         }
-    }
-
-    private static Connection withOpenSnapshot(Shards shards) throws SQLException {
-        Connection connection = TestDatabases.connect(shards, 1);
-        connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-        connection.setAutoCommit(false);
-        Connection physical = connection.getMetaData().getConnection();
-        physical.setAutoCommit(false);
-        TestDatabases.query(physical, "SELECT 1");
-        return connection;
     }
 
     @Test
