@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientConnectionException;
@@ -67,7 +68,9 @@ final class ShardedConnection implements InvocationHandler {
                 return ShardedStatement.open(this, proxy, call);
             }
             case "getMetaData" -> {
-                return ShardedResult.wrapMetadata(session.metadata(), proxy);
+                // Hibernate starts without a key, and detects its dialect with queries on the metadata's connection.
+                DatabaseMetaData metadata = session.metadata();
+                return session.hasKey() ? ShardedResult.wrapMetadata(metadata, proxy) : metadata;
             }
             case "getAutoCommit" -> {
                 return autoCommit;

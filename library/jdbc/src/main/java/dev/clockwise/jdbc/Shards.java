@@ -99,7 +99,7 @@ public final class Shards {
     /**
      * Returns a data source whose connections behave like those of {@link #inTransaction}, in each transaction and for
      * each statement in auto-commit mode. Pass the key to {@link DataSource#createConnectionBuilder}, as Spring's {@code
-     * ShardingKeyDataSourceAdapter} does. A connection without a key provides only metadata.
+     * ShardingKeyDataSourceAdapter} does. A connection without a key provides only the metadata of one shard.
      *
      * <p>End transactions with the connection's methods, and not with SQL. Do not put this data source behind a pool.
      */

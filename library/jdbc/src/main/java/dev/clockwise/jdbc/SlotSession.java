@@ -93,6 +93,10 @@ final class SlotSession {
         return Objects.requireNonNull(current);
     }
 
+    boolean hasKey() {
+        return state != State.IDLE || keySource.get() != null;
+    }
+
     /** Returns whether there is a key. A transaction keeps its key if the application has cleared it before the end. */
     private boolean readKey() throws ShardingException {
         Object latest = keySource.get();

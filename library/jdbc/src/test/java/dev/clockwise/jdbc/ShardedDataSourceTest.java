@@ -291,6 +291,17 @@ class ShardedDataSourceTest {
         }
     }
 
+    @Test
+    void metadataWithoutAKeyAllowsQueriesThatDetectTheDialect() throws Exception {
+        Shards shards = databases.start(Product.H2, 1, 1);
+        try (Connection connection = shards.dataSource().getConnection()) {
+            assertThat(TestDatabases.query(connection.getMetaData().getConnection(), "SELECT 1"))
+                    .containsExactly("1");
+            assertThatThrownBy(() -> TestDatabases.query(connection, "SELECT 1"))
+                    .hasMessageContaining("no sharding key");
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void failedBatchInAutoCommitModeReportsNoRowAsWritten(Product product) throws Exception {
