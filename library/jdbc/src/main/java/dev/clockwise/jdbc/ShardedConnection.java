@@ -4,7 +4,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientConnectionException;
@@ -68,9 +67,8 @@ final class ShardedConnection implements InvocationHandler {
                 return ShardedStatement.open(this, proxy, call);
             }
             case "getMetaData" -> {
-                // Hibernate starts without a key, and detects its dialect with queries on the metadata's connection.
-                DatabaseMetaData metadata = session.metadata();
-                return session.hasKey() ? ShardedResult.wrapMetadata(metadata, proxy) : metadata;
+                Connection parent = session.hasKey() ? proxy : MetadataConnection.open(proxy, session);
+                return ShardedResult.wrapMetadata(session.metadata(), parent);
             }
             case "getAutoCommit" -> {
                 return autoCommit;

@@ -82,8 +82,7 @@ final class SlotSession {
         if (state == State.IDLE) {
             mayFailUnseen = false;
             if (!hasKey) {
-                throw new ShardingException("this connection has no sharding key, so it cannot run statements: set the"
-                        + " key first, use Shards.onEveryShard, or run migrations on each shard's own DataSource");
+                throw missingKey();
             }
             lockAtOwner();
         } else if (state != State.LOCKED) {
@@ -91,6 +90,11 @@ final class SlotSession {
         }
         state = State.LOCKED;
         return Objects.requireNonNull(current);
+    }
+
+    static ShardingException missingKey() {
+        return new ShardingException("this connection has no sharding key, so it cannot run statements: set the"
+                + " key first, use Shards.onEveryShard, or run migrations on each shard's own DataSource");
     }
 
     boolean hasKey() {

@@ -304,6 +304,30 @@ class ShardedDataSourceTest {
 
     @ParameterizedTest
     @EnumSource
+    void metadataWithoutAKeyRefusesUpdates(Product product) throws Exception {
+        Shards shards = databases.start(product, 1, 1);
+        String delete = "DELETE FROM users";
+        try (Connection connection = shards.dataSource().getConnection();
+                Statement statement = connection.getMetaData().getConnection().createStatement()) {
+            assertThatThrownBy(() -> statement.executeUpdate(delete)).hasMessageContaining("no sharding key");
+            assertThatThrownBy(() -> statement.execute(delete)).hasMessageContaining("no sharding key");
+            assertThatThrownBy(() ->
+                            statement.getConnection().prepareStatement(delete).executeUpdate())
+                    .hasMessageContaining("no sharding key");
+            assertThatThrownBy(() -> connection
+                            .getMetaData()
+                            .getConnection()
+                            .prepareStatement(delete)
+                            .executeUpdate())
+                    .hasMessageContaining("no sharding key");
+            assertThat(statement.executeQuery("SELECT 1").getStatement()).isSameAs(statement);
+            assertThat(connection.getMetaData().getTableTypes().getStatement()).isNull();
+        }
+        assertThat(databases.count("a", "users")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void failedBatchInAutoCommitModeReportsNoRowAsWritten(Product product) throws Exception {
         Shards shards = databases.start(product, 1, 1);
         try (Connection connection = TestDatabases.connect(shards, 1);
