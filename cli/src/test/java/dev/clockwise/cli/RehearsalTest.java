@@ -7,6 +7,7 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.preflight.RehearsalCheck;
 import dev.clockwise.router.LocalRouter;
 import dev.clockwise.router.internal.fence.ReservedKeys;
+import dev.clockwise.router.internal.script.StoredFields;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
@@ -20,7 +21,10 @@ import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +116,12 @@ class RehearsalTest {
                 "MSETNX a:# v b:# v",
                 "EVAL return(1) 2 a:# b:#",
                 "EVAL return(1) 0;EVAL return(1) 1 a:#",
+                "EVAL return(redis.call('GET','x#')) 0;EVAL return(redis.call('GET','lock:{'..KEYS[1]..'}')) 1 a:#",
+                "EVAL return(redis.call('SET','a:lock',1,'NX')) 0",
+                "EVAL return(redis.call('SET',KEYS[1]..':built',1)) 1 b:#",
+                "EVAL return(redis.call('PUBLISH','news',1)) 1 c:#",
+                "EVAL return(redis.call('KEYS','b:*')) 0",
+                "EVAL return(redis.call('DBSIZE')) 1 x",
                 "RPUSH a:q# v;BLPOP a:q# a:r# 1",
                 "SORT x BY y*",
                 "SORT x BY a:*",
@@ -136,7 +146,7 @@ class RehearsalTest {
             }
         }
         assertThat(rehearsal().findValues("resolvable")).isNotEmpty().allMatch(JsonNode::asBoolean);
-        assertThat(refused).hasSize(fields.isEmpty() ? 15 : 14);
+        assertThat(refused).hasSize(fields.isEmpty() ? 20 : 19);
     }
 
     @Test
@@ -197,6 +207,57 @@ class RehearsalTest {
         assertThat(operator.run(2, "topology clear-rehearsal").err())
                 .hasLineCount(1)
                 .contains("one standalone node");
+    }
+
+    @Test
+    @Tag("long")
+    void moveStopsForTheKeysInsideAScriptAndNamesUnguardedCalls() throws Exception {
+        TestClient client = startRouter("");
+        String script = "EVAL redis.call('SET','b:{'..KEYS[1]..'}',1)return(redis.call('INCR','a:ids')) 1 a:7";
+        assertThat(client.call(script)).isEqualTo(":1\r\n");
+        String sha = server.call("SCRIPT LOAD return(5)").lines().toList().get(1);
+        Waits.until(() -> client.call("EVALSHA " + sha + " 1 k").equals(":5\r\n"));
+        Waits.until(() -> server.call("HKEYS " + StoredFields.key(false)).contains(sha));
+        String growth = growth();
+
+        assertThat(CommandRun.expecting(0, "status --admin " + router.admin().url())
+                        .text())
+                .contains("served: evalsha (unguarded), 1 in total", "script " + sha + " ran");
+        assertThat(operator.run(1, growth).text())
+                .contains("risk (rehearsal)", "EVAL a:… a:…", " --unshard a: --unshard b:\n")
+                .contains("warning (unguarded)", "script " + sha);
+
+        operator.run(0, growth + " --unshard a: --unshard b:");
+        assertThat(client.call(script)).isEqualTo(":2\r\n");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("every-redis")
+    void aScriptThatUsesAMovingKeyIsRightOrRefusedThroughoutAMove() throws Exception {
+        TestClient client = startRouter("");
+        List<String> keys = IntStream.range(0, 20).mapToObj(i -> "a:" + i).toList();
+        String growth = growth();
+        FutureTask<CommandRun> move = new FutureTask<>(() -> operator.run(0, growth + " --force"));
+        new Thread(move).start();
+
+        Map<String, Long> acknowledged = new HashMap<>();
+        for (boolean done = false; !done; ) {
+            done = move.isDone();
+            for (String key : keys) {
+                String reply = client.call("EVAL return(redis.call('INCR',ARGV[1])) 1 unsharded " + key);
+                if (done || reply.startsWith("-")) {
+                    assertThat(reply).startsWith("-CROSSNODE");
+                } else {
+                    assertThat(reply).isEqualTo(":" + acknowledged.merge(key, 1L, Long::sum) + "\r\n");
+                }
+            }
+        }
+
+        move.get();
+        for (String key : keys) {
+            assertThat(client.call("GET " + key)).isEqualTo(TestClient.bulk("" + acknowledged.get(key)));
+        }
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Prints a router's rejections: every warning, and the latest ones that outages have caused. */
+/** Prints a router's rejections: every warning, the latest ones that outages have caused, and the script notices. */
 final class RejectionText {
     private static final int MAX_OUTAGES = 5;
 
@@ -27,6 +27,9 @@ final class RejectionText {
         if (outages.size() > MAX_OUTAGES) {
             terminal.println("use --json to list " + (outages.size() - MAX_OUTAGES) + " more");
         }
+        if (cluster.find("scriptNotices") != null) { // a router of an earlier release has none
+            items(cluster, "scriptNotices").forEach(notice -> printOne(terminal, notice));
+        }
     }
 
     private static Stream<Mapping> withSeverity(List<Mapping> rejections, String severity) {
@@ -38,7 +41,8 @@ final class RejectionText {
         long seconds = (long) number(rejection, "secondsAgo");
         boolean isOld = text(rejection, "recent").equals("false");
         terminal.println();
-        terminal.println("rejected: " + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
+        terminal.println((text(rejection, "severity").equals("notice") ? "served: " : "rejected: ")
+                + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
                 + Formatting.count((long) number(rejection, "count")) + " in total, last "
                 + (isOld ? "at " + text(rejection, "lastAt") : seconds + " s ago"));
         if (isOld && text(rejection, "severity").equals("outage")) {

@@ -69,6 +69,9 @@ final class Episode {
                 IntStream.range(0, testbed.routers.size()).boxed().toList(),
                 index -> Testbed.connect(testbed.routers.get(index)),
                 Duration.ofMillis(100));
+        if (!(testbed.backend instanceof ClusterBackend)) {
+            durabilityWorkload.withScripts();
+        }
         AppendWorkload appends = new AppendWorkload(testbed.routers, databases());
         failedRequests = appends::failures;
         try (appends;

@@ -52,6 +52,7 @@ public final class DurabilityWorkload implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
     private volatile boolean useTransactions = true;
+    private volatile boolean useScripts;
 
     private volatile @Nullable Duration maxStaleness;
 
@@ -84,6 +85,12 @@ public final class DurabilityWorkload implements AutoCloseable {
     /** Omits the transactions, which need hash tags. */
     DurabilityWorkload withoutTransactions() {
         useTransactions = false;
+        return this;
+    }
+
+    /** Adds a script that increments a counter which it does not declare. Redis Cluster does not support that in a move. */
+    public DurabilityWorkload withScripts() {
+        useScripts = true;
         return this;
     }
 
@@ -158,6 +165,12 @@ public final class DurabilityWorkload implements AutoCloseable {
                         List.of("MULTI", "INCR {t" + keyIndex + "}a", "HINCRBY {t" + keyIndex + "}b f 1", "EXEC"),
                         "GET {t" + keyIndex + "}a",
                         "HGET {t" + keyIndex + "}b f");
+            }
+            if (useScripts) {
+                incrementAndRecord(
+                        client,
+                        List.of("EVAL return(redis.call('INCR',KEYS[1]..'n')) 1 {s" + keyIndex + "}"),
+                        "GET {s" + keyIndex + "}n");
             }
 
             Map<String, Boolean> pushed =

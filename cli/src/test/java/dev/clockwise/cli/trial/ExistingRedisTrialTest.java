@@ -86,6 +86,41 @@ class ExistingRedisTrialTest {
         shardAndReturn(Map.of("sess:", 0, "PHPREDIS_SESSION:", 2, ":1:", 1, "laravel_database_laravel_cache:", 1), 30);
     }
 
+    /** The prefix looked safe in a sample without an invalidation, whose script deletes items that it does not declare. */
+    @Test
+    @Tag("exhaustive")
+    void symfonysTagInvalidationStopsTheMoveThatWouldBreakIt() throws Exception {
+        Peer.php("Symfony/Component/Cache").require();
+        applications.add(new CacheApplication(directory, "symfony-cache.php tags"));
+        servers.add(RedisServer.start());
+        servers.add(RedisServer.start());
+        Path topology = Files.writeString(directory.resolve("topology.yaml"), """
+                clockwise: 1
+                placement: { type: slots, tag: "{}", shardPrefixes: ["x7Kq+2mZb0:"], followTags: true, unshardedNode: one }
+                nodes: [{ id: one, address: "%s" }]
+                """.formatted(address(0)));
+        Path config = Files.writeString(directory.resolve("server.yaml"), """
+                clockwise: 1
+                admin: { address: "127.0.0.1:0" }
+                clusters: [{ name: redis, listen: "127.0.0.1:0", topology: topology.yaml }]
+                """);
+        ChildProcess router = startClockwise("up", "--config=" + config);
+        Application symfony = applications.get(0);
+        symfony.start(portIn(router.awaitLine("serving")));
+        symfony.runRound();
+        ChildProcess.waitUntil(
+                "the record",
+                () -> servers.get(0).call("HKEYS clockwise:rehearsal").contains("refused eval"));
+        List<String> growth = List.of("--topology=" + topology, "--yes", "--add=two", "--address=two=" + address(1));
+
+        assertThat(startClockwise("move", growth.toArray(String[]::new)).awaitExit(1))
+                .contains("risk (rehearsal)", "--unshard x7Kq+2mZb0:");
+
+        awaitUnderTraffic(startClockwise(
+                "move",
+                ChildProcess.withArguments(growth, "--unshard=x7Kq+2mZb0:").toArray(String[]::new)));
+    }
+
     /** Runs the whole procedure. The map has the prefixes that must reach every server, each with its database. */
     private void shardAndReturn(Map<String, Integer> spreadPrefixes, int assessSeconds) throws Exception {
         for (int i = 0; i < 3; i++) {

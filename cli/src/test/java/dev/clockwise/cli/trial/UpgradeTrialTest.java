@@ -40,7 +40,7 @@ class UpgradeTrialTest {
 
     private void upgrade(Deployment deployment, List<String> baseline) throws Exception {
         ReplicatedServers servers = new ReplicatedServers(deployment, RedisServer.version());
-        DurabilityWorkload workload = new DurabilityWorkload(ports);
+        DurabilityWorkload workload = new DurabilityWorkload(ports).withScripts();
         try (workload) {
             List<ChildProcess> oldRouters = startRouters(deployment, servers, baseline, oldPorts);
             workload.start();
@@ -57,6 +57,8 @@ class UpgradeTrialTest {
             workload.awaitWrites(ports);
             ChildProcess.waitUntil("an old router to compare its topology", () -> hasOldRouterCompared(deployment));
             assertStatusReadsEveryRouter(deployment);
+            assertScriptsAreShared(deployment, oldPorts.get(0), newPorts.get(0));
+            assertScriptsAreShared(deployment, newPorts.get(0), oldPorts.get(0));
             crashAndAwaitFailover(servers, 0);
             workload.awaitWrites(ports);
             servers.restartEmpty(0);
@@ -136,6 +138,23 @@ class UpgradeTrialTest {
         return clients.stream()
                 .filter(client -> listeners.stream()
                         .anyMatch(port -> client.name().owner().matches(".*router-" + port + "\\b.*,serves:.*")));
+    }
+
+    /** A script that is loaded through one router runs through the other, which replicates its undeclared key. */
+    private static void assertScriptsAreShared(Deployment deployment, int loaderPort, int callerPort)
+            throws IOException {
+        String key = "{shared}" + loaderPort;
+        try (TestClient loader = RespCalls.connect(loaderPort);
+                TestClient caller = RespCalls.connect(callerPort)) {
+            String sha = RespCalls.flatten(loader.call("SCRIPT LOAD return(redis.call('INCR','" + key + "'))"))
+                    .get(0);
+            for (int call = 1; call <= 5; call++) {
+                assertThat(caller.call("EVALSHA " + sha + " 1 {shared}")).isEqualTo(":" + call + "\r\n");
+            }
+        }
+        assertThat(deployment.servers)
+                .filteredOn(server -> server.call("GET " + key).equals(TestClient.bulk("5")))
+                .hasSize(2);
     }
 
     private void assertStatusReadsEveryRouter(Deployment deployment) throws Exception {

@@ -18,6 +18,7 @@ import dev.clockwise.router.internal.io.MemoryBudget;
 import dev.clockwise.router.internal.monitor.HealthMonitor;
 import dev.clockwise.router.internal.redis.RedisRouter;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.router.internal.spool.Spool;
 import dev.clockwise.router.internal.spool.SpoolOptions;
 import dev.clockwise.router.internal.transport.EventLoops;
@@ -91,7 +92,11 @@ public final class LocalRouter implements AutoCloseable {
          */
         NO_SPOOL,
         /** {@code subscribers: shared}: subscribers share node connections, so PUBLISH and PUBSUB NUMSUB count too few. */
-        SHARED_SUBSCRIBERS
+        SHARED_SUBSCRIBERS,
+        /** {@code scriptGuard: record}: a script may use keys that can be on another node, and the router logs that. */
+        RECORD_SCRIPTS,
+        /** {@code scriptGuard: off}: the keys that scripts use are not checked. */
+        NO_SCRIPT_GUARD
     }
 
     private static final WriteBufferWaterMark WRITE_BUFFER_WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
@@ -117,6 +122,9 @@ public final class LocalRouter implements AutoCloseable {
                 0,
                 new Compatibility(
                         options.contains(Option.SAME_NODE) ? MultiKeyRule.SAME_NODE : MultiKeyRule.SAME_TAG,
+                        options.contains(Option.NO_SCRIPT_GUARD)
+                                ? GuardMode.OFF
+                                : options.contains(Option.RECORD_SCRIPTS) ? GuardMode.RECORD : GuardMode.ENFORCE,
                         options.contains(Option.SPLIT_TRANSACTIONS),
                         options.contains(Option.EXACT_SUBSCRIBERS) || !options.contains(Option.SHARED_SUBSCRIBERS),
                         options.contains(Option.PARTIAL_MGET),

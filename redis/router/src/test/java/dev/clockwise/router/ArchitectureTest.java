@@ -46,6 +46,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.rehearsal",
                         "dev.clockwise.router.client",
                         "dev.clockwise.router.route",
+                        "dev.clockwise.router.script",
                         "dev.clockwise.router.catalog",
                         "dev.clockwise.router.reads",
                         "dev.clockwise.router.backend",

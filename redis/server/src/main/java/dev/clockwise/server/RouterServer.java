@@ -102,6 +102,7 @@ public final class RouterServer implements AutoCloseable {
                 tls == null ? null : TlsFiles.open(tls.certificate(), tls.key()),
                 new Compatibility(
                         settings.multiKeyRule(),
+                        settings.scriptGuard(),
                         settings.splitTransactions(),
                         settings.exactSubscribers(),
                         settings.partialMget(),

@@ -58,12 +58,11 @@ public final class ColocationCheck {
                             + " may no longer be on the same node: keep these prefixes in tagPrefixes"));
         }
         if (activeNodes(before) == 1 && activeNodes(after) > 1) {
-            findings.add(
-                    new PreflightFinding(
-                            PreflightFinding.Level.WARNING,
-                            "one-node",
-                            "with more than one node, commands that combine sharded keys fail with CROSSNODE, and scripts"
-                                    + " can miss undeclared keys and channels: see docs/reference/rehearsal.md#what-a-rehearsal-cannot-see"));
+            findings.add(new PreflightFinding(
+                    PreflightFinding.Level.WARNING,
+                    "one-node",
+                    "with more than one node, commands and scripts that combine sharded keys fail with CROSSNODE:"
+                            + " see docs/reference/rehearsal.md#what-a-rehearsal-cannot-see"));
         }
         return findings;
     }

@@ -174,6 +174,7 @@ public record Preflight(
             survey.answers().forEach((node, facts) -> surveys.put(MovingKeys.server(node), facts));
             findings.addAll(ServerAliasCheck.check(clientFactory, moving, surveys.values()));
             findings.addAll(FunctionCheck.check(clientFactory, current.topology(), surveys.values()));
+            findings.addAll(UnguardedCheck.check(clientFactory, current, after, surveys.values()));
             // With a wrong address, further findings may only be symptoms.
             if (findings.stream().anyMatch(finding -> finding.name().equals("same-server"))) {
                 return withoutEstimate(findings);

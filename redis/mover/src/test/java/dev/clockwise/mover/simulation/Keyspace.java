@@ -92,6 +92,7 @@ final class Keyspace {
                 Resp.bulkStringArray(fields(key).entrySet().stream()
                         .flatMap(field -> Stream.of(field.getKey(), field.getValue()))
                         .toList());
+            case "HKEYS" -> Resp.bulkStringArray(List.copyOf(fields(key).keySet()));
             case "HMGET" ->
                 Resp.array(command.argsFrom(2).stream()
                         .map(fields(key)::get)

@@ -76,6 +76,29 @@ class ForgedRepliesTest extends OnTwoServers {
         assertThat(reply(client) + reply(client) + reply(client)).isEqualTo(OK + QUEUED + "*1\r\n" + VALUE);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "error({err='a\\r\\n+forged'})",
+                "error('a\\r\\n+forged')",
+                "return {err='a\\r\\n+forged'}",
+                "error(setmetatable({}, {__index=function() error({err='a\\r\\n+forged'}) end}))",
+                "end error({err='a\\r\\n+forged'}) do"
+            })
+    void theCopyOfAFrequentScriptForgesNothing(String script) throws Exception {
+        TestClient client = start();
+        for (int round = 0; round < 10; round++) {
+            for (int i = 0; i < 5; i++) {
+                client.send("EVAL", script, "1", "k");
+                client.send("GET", "k");
+            }
+            for (int i = 0; i < 5; i++) {
+                assertThat(reply(client)).startsWith("-");
+                assertThat(reply(client)).isEqualTo(VALUE);
+            }
+        }
+    }
+
     @Test
     void aNodeThatRefusesPingRunsScriptsAndForgesNothing() throws Exception {
         TestClient client = start();

@@ -4,11 +4,14 @@ import static dev.clockwise.testkit.Waits.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.clockwise.Node;
 import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.internal.fence.Sha1;
 import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.router.testing.MonitoredPrimary;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
@@ -17,6 +20,7 @@ import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.TopologySource;
+import dev.clockwise.wire.internal.reply.InfoReply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,6 +29,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script that a client has sent once keeps working on its connection, whichever server runs it. */
 @Tag("long")
@@ -74,6 +81,13 @@ class ScriptAvailabilityTest {
                     .toArray(String[]::new);
             assertThat(pipeline(client, lines)).containsOnly(":1");
         }
+    }
+
+    /** Calls the script until node {@code a} runs its copy. */
+    private void awaitCopy(TestClient client) {
+        fleet.callNode("a", "CONFIG RESETSTAT");
+        until(() -> client.call("EVALSHA " + SHA + " 1 other").startsWith(":")
+                && fleet.callNode("a", "INFO commandstats").matches("(?s).*cmdstat_evalsha:[^\\r]*failed_calls=0.*"));
     }
 
     private static TestClient openWithScript(TestRouter router) throws IOException {
@@ -164,13 +178,14 @@ class ScriptAvailabilityTest {
         String replica = router.holders("k").get(1);
         assertThat(pipeline(client, "MULTI", "EVAL_RO return(7) 1 k", "EXEC")).endsWith("*1 :7");
 
-        for (int i = 0; i < 3; i++) {
+        until(() -> {
             assertThat(client.call("EVALSHA_RO " + sha("return(7)") + " 1 k")).isEqualTo(":7\r\n");
-        }
+            return fleet.callNode(replica, "INFO commandstats").contains("cmdstat_evalsha_ro:");
+        });
 
         assertThat(fleet.callNode(replica, "INFO commandstats"))
-                .containsPattern("cmdstat_eval_ro:calls=1,.*failed_calls=0")
-                .containsPattern("cmdstat_evalsha_ro:calls=2,.*failed_calls=0");
+                .containsPattern("cmdstat_eval_ro:calls=.*failed_calls=0")
+                .containsPattern("cmdstat_evalsha_ro:calls=.*failed_calls=0");
     }
 
     @Test
@@ -188,7 +203,7 @@ class ScriptAvailabilityTest {
         TestClient client = openWithScript(fleet.startRouter(server.port()));
         for (int round = 0; round < 2; round++) {
             sendOneOffs(fleet.add(server.connect()), 600, 0);
-            assertThat(server.call("SCRIPT EXISTS " + SHA)).endsWith(":0\r\n");
+            assertThat(server.call("INFO stats")).containsPattern("evicted_scripts:[1-9]");
             assertRunsInOrder(client, "k");
         }
     }
@@ -208,7 +223,7 @@ class ScriptAvailabilityTest {
     @Test
     void repeatedCallsDoNotResendTheBody() throws Exception {
         TestClient client = openWithScript(fleet.startRouter(fleet.startNodes(1)));
-        assertRunsInOrder(client, "k");
+        awaitCopy(client);
         fleet.callNode("a", "CONFIG RESETSTAT");
 
         assertRunsInOrder(client, "k");
@@ -222,10 +237,12 @@ class ScriptAvailabilityTest {
         TestClient client = openWithScript(fleet.startRouter(fleet.startNodes(1)));
         String call = "EVALSHA " + SHA + " 1 k";
         assertRunsInOrder(client, "k");
+        awaitCopy(client);
 
         fleet.callNode("a", "SCRIPT FLUSH");
         assertThat(client.call(call)).isEqualTo(":14\r\n");
         assertRunsInOrder(client, "k");
+        awaitCopy(client);
 
         fleet.callNode("a", "SCRIPT FLUSH");
         List<String> replies = pipeline(client, call, "INCRBY k 10");
@@ -236,6 +253,133 @@ class ScriptAvailabilityTest {
         fleet.callNode("a", "SCRIPT FLUSH");
         client.ask("SCRIPT", "LOAD", INCR);
         assertRunsInOrder(client, "k");
+    }
+
+    @Test
+    void aPipelineAfterScriptExistsRunsAlthoughAnotherRouterHasFlushedTheScript() throws Exception {
+        List<Node> nodes = fleet.startNodes(1);
+        TestClient client = openWithScript(fleet.startRouter(nodes));
+        awaitCopy(client);
+        assertThat(fleet.startRouter(nodes).openClient().call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
+
+        assertThat(client.call("SCRIPT EXISTS " + SHA)).isEqualTo("*1\r\n:1\r\n");
+
+        String[] lines = IntStream.range(0, 200)
+                .mapToObj(i -> i % 2 == 0 ? "EVALSHA " + SHA + " 1 k" : "INCR k")
+                .toArray(String[]::new);
+        assertThat(pipeline(client, lines))
+                .isEqualTo(IntStream.rangeClosed(1, 200).mapToObj(i -> ":" + i).toList());
+    }
+
+    @Test
+    void aScriptThatReturnsNoscriptRunsOnce() throws Exception {
+        TestClient client = fleet.newRouter(fleet.startNodes(1))
+                .scriptGuard(GuardMode.OFF, MultiKeyRule.SAME_TAG)
+                .start()
+                .openClient();
+        String script = "redis.call('INCR', KEYS[1]) return redis.error_reply('NOSCRIPT No matching script')";
+        client.ask("SCRIPT", "LOAD", script);
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(client.call("EVALSHA " + sha(script) + " 1 k")).isEqualTo("-NOSCRIPT No matching script\r\n");
+        }
+
+        assertThat(client.call("GET k")).isEqualTo(TestClient.bulk("20"));
+    }
+
+    @Test
+    void aScriptThatWasRejectedDoesNotExist() throws Exception {
+        TestClient client = fleet.startRouter(fleet.startNodes(2)).openClient();
+        assertThat(client.call("EVAL return(1) 2 x y")).startsWith("-CROSSNODE");
+        fleet.callAllNodes("ACL SETUSER default -eval");
+        assertThat(client.call("EVAL return(2) 1 x")).startsWith("-NOPERM");
+        fleet.callAllNodes("ACL SETUSER default +eval");
+
+        assertThat(client.call("SCRIPT EXISTS " + sha("return(1)") + " " + sha("return(2)")))
+                .isEqualTo("*2\r\n:0\r\n:0\r\n");
+        assertThat(pipeline(client, "EVAL return(2) 1 x", "SCRIPT EXISTS " + sha("return(2)")))
+                .containsExactly(":2", "*1 :1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 12000, 2", "true, 2000, 6", "false, 2000, 6"})
+    void generatedScriptsDoNotFillAServer(boolean redis8, int scripts, int calls) throws Exception {
+        RedisServer server = fleet.add(RedisServer.start(
+                redis8 ? OtherServers.redis8() : RedisServer.version(),
+                "--maxmemory",
+                "20mb",
+                "--maxmemory-policy",
+                "allkeys-lru"));
+        TestClient client = fleet.startRouter(server.port()).openClient();
+        client.call("SET kept v");
+
+        for (int i = 0; i < scripts; i++) {
+            String script = "return(" + i + ")--" + "x".repeat(1000);
+            String[] lines = IntStream.range(0, calls)
+                    .mapToObj(call -> (call == 0 ? "EVAL " + script : "EVALSHA " + sha(script)) + " 1 k")
+                    .toArray(String[]::new);
+            assertThat(pipeline(client, lines)).containsOnly(":" + i);
+        }
+
+        assertThat(InfoReply.parse(server.call("INFO memory")).number("used_memory_scripts"))
+                .isLessThan(5 << 20);
+        assertThat(server.call("INFO stats")).contains("evicted_keys:0\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScriptOutlivesItsRouterAndThenItsServer(boolean loaded) throws Exception {
+        List<Node> nodes = fleet.startNodes(1);
+        TestRouter first = fleet.startRouter(nodes);
+        assertThat(
+                        loaded
+                                ? first.openClient().ask("SCRIPT", "LOAD", INCR)
+                                : first.openClient().ask("EVAL", INCR, "1", "k"))
+                .doesNotStartWith("-");
+        until(() -> fleet.callNode("a", "HKEYS clockwise:replication:guards").contains(SHA));
+        first.close();
+        TestRouter second = fleet.startRouter(nodes);
+
+        second.serve(second.topology().plus(fleet.startNode("b")));
+        second.openClient().call("SCRIPT EXISTS " + "0".repeat(40)); // waits for the store
+        second.serve(second.topology().minus("a"));
+        fleet.kill("a");
+
+        assertRunsInTransaction(second.openClient(), "k");
+        until(() -> fleet.callNode("b", "HKEYS clockwise:replication:guards").contains(SHA));
+    }
+
+    @Test
+    void anotherRouterFindsALoadedScriptAtOnceAndARouterRestoresItAfterAFlush() throws Exception {
+        List<Node> nodes = fleet.startNodes(2);
+        TestClient loader = fleet.startRouter(nodes).openClient();
+        TestClient caller = fleet.startRouter(nodes).openClient();
+
+        for (int i = 0; i < 20; i++) {
+            loader.call("SCRIPT LOAD return(" + i + ")");
+            assertThat(caller.call("EVALSHA " + sha("return(" + i + ")") + " 0"))
+                    .isEqualTo(":" + i + "\r\n");
+        }
+
+        assertThat(loader.call("DBSIZE") + loader.call("KEYS *") + loader.call("FLUSHALL"))
+                .isEqualTo(":0\r\n*0\r\n+OK\r\n");
+        until(() -> fleet.callNode("b", "HLEN clockwise:replication:guards").equals(":20\r\n"));
+    }
+
+    @Test
+    void aFloodOfLoadedScriptsStaysWithinTheStoresLimitAndSparesEarlierOnes() throws Exception {
+        TestClient client = fleet.startRouter(fleet.startNodes(1)).openClient();
+        client.ask("SCRIPT", "LOAD", INCR);
+
+        for (int i = 0; i < 300; i++) {
+            client.call("SCRIPT LOAD return(" + i + ")--" + "x".repeat(20_000));
+        }
+
+        assertThat(fleet.callNode("a", "HKEYS clockwise:replication:guards"))
+                .contains(SHA)
+                .startsWith("*105\r\n");
+        assertThat(client.call("SCRIPT FLUSH")).isEqualTo("+OK\r\n");
+        assertThat(fleet.callNode("a", "EXISTS clockwise:replication:guards")).isEqualTo(":0\r\n");
     }
 
     @Test
@@ -269,10 +413,12 @@ class ScriptAvailabilityTest {
 
     @Test
     void scriptExistsIgnoresAScriptThatOnlyTheServerHas() throws Exception {
-        TestClient client = fleet.startRouter(fleet.startNodes(1)).openClient();
+        TestRouter router = fleet.startRouter(fleet.startNodes(1));
+        TestClient client = router.openClient();
         fleet.callNode("a", "SCRIPT LOAD " + INCR);
 
         assertThat(client.call("SCRIPT EXISTS " + SHA)).isEqualTo("*1\r\n:0\r\n");
+        router.awaitReply("EVALSHA " + SHA + " 1 k", ":");
         assertRunsInOrder(client, "k");
     }
 

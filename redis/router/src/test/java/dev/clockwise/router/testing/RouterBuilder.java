@@ -7,11 +7,13 @@ import dev.clockwise.router.internal.command.session.Authenticator;
 import dev.clockwise.router.internal.fleet.Checks;
 import dev.clockwise.router.internal.hot.NearCacheOptions;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,12 @@ public final class RouterBuilder {
     public RouterBuilder sharedSubscribers() {
         clientPolicy = new ClientPolicy(
                 Authenticator.NONE, 0, new Compatibility(MultiKeyRule.SAME_TAG, false, false), List.of());
+        return this;
+    }
+
+    public RouterBuilder scriptGuard(GuardMode mode, MultiKeyRule rule) {
+        clientPolicy = new ClientPolicy(
+                Authenticator.NONE, 0, new Compatibility(rule, mode, false, true, false, Set.of()), List.of());
         return this;
     }
 

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a listener's rejections for {@code /status} and the fleet view. */
+/** Writes a listener's rejections and script notices for {@code /status} and the fleet view. */
 final class RejectionJson {
     private static final int MAX_RECENT = 20;
     private static final int MAX_HISTORY = 200;
@@ -30,18 +30,20 @@ final class RejectionJson {
                 "rejections",
                 cluster.recentRejections().stream().limit(MAX_RECENT).toList(),
                 series -> writeSeries(json, cluster, series, series.example().remedy()));
-        json.objects(
-                "rejectionHistory",
-                cluster.rejectionHistory().stream().limit(MAX_HISTORY).toList(),
-                entry -> {
-                    Instant lastAt =
-                            Instant.now().minus(age(cluster, entry.series())).truncatedTo(ChronoUnit.SECONDS);
-                    writeSeries(json, cluster, entry.series(), entry.remedy());
-                    json.text("lastAt", lastAt.toString())
-                            .bool("recent", age(cluster, entry.series()).compareTo(RejectionMeter.WINDOW) < 0)
-                            .bool("resolved", entry.isResolved())
-                            .prefixes("unshard", entry.prefixesToUnshard());
-                });
+        writeHistory(json, cluster, "rejectionHistory", cluster.rejectionHistory());
+        writeHistory(json, cluster, "scriptNotices", cluster.scriptNotices());
+    }
+
+    private static void writeHistory(
+            Json json, ServedCluster cluster, String name, List<RejectionMeter.HistoryEntry> history) {
+        json.objects(name, history.stream().limit(MAX_HISTORY).toList(), entry -> {
+            Instant lastAt = Instant.now().minus(age(cluster, entry.series())).truncatedTo(ChronoUnit.SECONDS);
+            writeSeries(json, cluster, entry.series(), entry.remedy());
+            json.text("lastAt", lastAt.toString())
+                    .bool("recent", age(cluster, entry.series()).compareTo(RejectionMeter.WINDOW) < 0)
+                    .bool("resolved", entry.isResolved())
+                    .prefixes("unshard", entry.prefixesToUnshard());
+        });
     }
 
     static void writeUnshardCommand(Json json, FleetSnapshot fleet) {

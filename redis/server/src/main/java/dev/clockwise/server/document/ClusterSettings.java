@@ -5,6 +5,7 @@ import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.internal.fleet.Checks;
 import dev.clockwise.router.internal.fleet.FailurePolicy;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.Subnet;
 import dev.clockwise.server.front.User;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param healthChecks the health check options
  * @param timeouts the timeouts for node connections
  * @param multiKeyRule which keys may be combined in a command that cannot be split across nodes
+ * @param scriptGuard what to do about a script that uses keys which may be on another node
  * @param splitTransactions whether a transaction without WATCH is split by node
  * @param exactSubscribers whether each subscriber has its own connections to the nodes
  * @param partialMget whether MGET returns an error in place of each value of a failed node
@@ -53,6 +55,7 @@ public record ClusterSettings(
         Checks healthChecks,
         Timeouts timeouts,
         MultiKeyRule multiKeyRule,
+        GuardMode scriptGuard,
         boolean splitTransactions,
         boolean exactSubscribers,
         boolean partialMget,

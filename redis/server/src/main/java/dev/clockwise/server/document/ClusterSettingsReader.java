@@ -8,6 +8,7 @@ import dev.clockwise.router.internal.fleet.Checks;
 import dev.clockwise.router.internal.fleet.FailurePolicy;
 import dev.clockwise.router.internal.hot.NearCacheOptions;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.server.front.Subnet;
@@ -45,6 +46,7 @@ final class ClusterSettingsReader {
             "checks",
             "timeouts",
             "together",
+            "scriptGuard",
             "transactions",
             "subscribers",
             "mget",
@@ -88,6 +90,7 @@ final class ClusterSettingsReader {
                 readHealthChecks(cluster.subsection("checks", List.of("period", "good", "bad"))),
                 readTimeouts(cluster.subsection("timeouts", List.of("connect", "reply"))),
                 cluster.enumValue("together", MultiKeyRule.SAME_TAG),
+                cluster.enumValue("scriptGuard", GuardMode.ENFORCE),
                 isSetToAlternative(cluster, "transactions", "one-node", "split"),
                 !isSetToAlternative(cluster, "subscribers", "exact", "shared"),
                 isSetToAlternative(cluster, "mget", "all-or-error", "partial"),

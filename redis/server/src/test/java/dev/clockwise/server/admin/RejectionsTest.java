@@ -64,9 +64,15 @@ class RejectionsTest {
 
         send(router, "MULTI, " + call + ", INCR k, " + call + ", EXEC");
 
-        assertThat(counts(router)).containsExactly("evalsha no-script 2");
+        assertThat(counts(router)).containsExactly("evalsha no-script 2", "exec aborted 1");
         assertWarns(router, true);
         assertThat(router.get("/status").body()).contains("1".repeat(40), "SCRIPT LOAD");
+
+        // No client sends the body, so the router passes the calls on.
+        await().until(() ->
+                router.openClient().call("EVALSHA " + "1".repeat(40) + " 0").contains("declares no key"));
+        send(router, "MULTI, " + call + ", INCR k, " + call + ", EXEC");
+        assertThat(counts(router)).containsExactly("evalsha no-script 5", "exec aborted 1");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.clockwise.router.internal.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.catalog.Script;
 import dev.clockwise.router.internal.catalog.ScriptRegistry;
 import dev.clockwise.router.internal.client.JoinedReply;
 import dev.clockwise.router.internal.client.RelayedCall;
@@ -11,6 +10,7 @@ import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.RouterError;
+import dev.clockwise.router.internal.error.ServerError;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.route.RoutePlan;
@@ -43,6 +43,9 @@ public abstract class AbstractBackend implements Backend {
     private static final Pattern NOT_READY_ERROR = Pattern.compile("-(LOADING|BUSY) ");
     private static final Set<ErrorPrefix> UNREACHABLE_PREFIXES =
             Set.of(ErrorPrefix.NODEDOWN, ErrorPrefix.OUTCOMEUNKNOWN, ErrorPrefix.BUSY);
+    /** Not a rejection, because it is how client libraries learn that they must send a script's body. */
+    private static final ServerError NO_SCRIPT_ERROR = new ServerError("NOSCRIPT No matching script. Please use EVAL.");
+
     private static final byte[] MULTI = RespConversions.toArgument("*1\r\n$5\r\nMULTI\r\n");
     private static final byte[] EXEC = RespConversions.toArgument("*1\r\n$4\r\nEXEC\r\n");
 
@@ -51,13 +54,15 @@ public abstract class AbstractBackend implements Backend {
     protected final ScriptRegistry scripts;
     protected final ReplicaReader replicaReader;
     private final RoutePlanner planner;
+    private final ScriptGuard guard;
 
     protected AbstractBackend(
-            FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
+            FleetLoop loop, RoutePlanner planner, ScriptServices scripts, ReplicaReader replicaReader) {
         this.loop = loop;
         this.table = planner.table();
         this.planner = planner;
-        this.scripts = scripts;
+        this.scripts = scripts.registry();
+        this.guard = new ScriptGuard(loop, planner, scripts.known(), scripts.guardMode());
         this.replicaReader = replicaReader;
     }
 
@@ -91,6 +96,11 @@ public abstract class AbstractBackend implements Backend {
 
     @Override
     public boolean tryExecute(Command command) {
+        if (command.spec().runsScript() && command.script() == null && !guard.admitsUnguarded(command)) {
+            command.request().release();
+            command.pending().completeWithError(NO_SCRIPT_ERROR);
+            return true;
+        }
         if (command.routingMode() != RoutingMode.KEYED || !command.failedNode().isNone()) {
             return false;
         }
@@ -162,8 +172,12 @@ public abstract class AbstractBackend implements Backend {
 
         switch (command.spec().name()) {
             case "script|kill", "function|kill" -> killScript(command, plan(command), joiner);
-            default -> sendPlan(command, plan(command), joiner);
+            default -> sendPlan(command, planBroadcast(command), joiner);
         }
+    }
+
+    protected RoutePlan planBroadcast(Command command) {
+        return plan(command);
     }
 
     protected final RoutePlan plan(Command command) {
@@ -295,17 +309,11 @@ public abstract class AbstractBackend implements Backend {
     /** Writes a call to a shared connection, together with its script if the server may lack that. */
     public final void writeToConnection(Command command, NodeConnection connection, Call call) {
         CommandSpec spec = command.spec();
-        Script script = command.script();
-        if (script != null && spec.callsScriptBySha()) {
-            ScriptSender.send(command, scriptOnServers(script), connection, call);
+        if (spec.runsScript()) {
+            ScriptSender.send(guard, command, connection, call);
         } else {
             command.session().send(connection, call.countedAs(spec.kind()).withEndMarkerIf(spec.isScript()));
         }
-    }
-
-    /** Returns a client's script in the form in which this backend runs it. */
-    protected Script scriptOnServers(Script script) {
-        return script;
     }
 
     /** Queues a retry of a command. Returns false if the failure must be reported to the client. */
@@ -333,7 +341,7 @@ public abstract class AbstractBackend implements Backend {
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
         // A call can fail as soon as it is sent, so all calls are created first.
         List<Call> calls = new ArrayList<>(parts.size());
-        parts.forEach(part -> calls.add(transactionCall(part)));
+        parts.forEach(part -> calls.add(transactionCall(TransactionScripts.wrap(guard, exec, part))));
         for (int i = 0; i < parts.size(); i++) {
             DedicatedConnection connection = parts.get(i).connection();
             if (connection == null) {

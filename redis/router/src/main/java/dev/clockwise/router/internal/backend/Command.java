@@ -1,10 +1,10 @@
 package dev.clockwise.router.internal.backend;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.catalog.Script;
 import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.client.PendingReply;
 import dev.clockwise.router.internal.connection.Failure;
+import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
@@ -34,7 +34,7 @@ public final class Command {
     private @Nullable Failure firstFailure;
     private Node failedNode = Node.NONE;
     private @Nullable Script script;
-    private boolean scriptsResolved;
+    private @Nullable UndeclaredWrites undeclaredWrites;
     private boolean failedOver;
     private int failedConnects;
     private boolean ignoresReadPolicy;
@@ -195,7 +195,7 @@ public final class Command {
         heldAtNanos = nanoTime;
     }
 
-    /** Returns the script that the command runs, or null if it runs none or the router does not have it. */
+    /** Returns the script that the command runs or loads, or null if there is none or the router does not have it. */
     public @Nullable Script script() {
         return script;
     }
@@ -204,13 +204,13 @@ public final class Command {
         script = known;
     }
 
-    /** Returns whether the scripts that the command refers to have already been looked up on the nodes. */
-    public boolean scriptsResolved() {
-        return scriptsResolved;
+    /** Returns where the current attempt reports the writes of its scripts, or null if they are not replicated. */
+    public @Nullable UndeclaredWrites undeclaredWrites() {
+        return undeclaredWrites;
     }
 
-    public void markScriptsResolved() {
-        scriptsResolved = true;
+    public void undeclaredWrites(@Nullable UndeclaredWrites writes) {
+        undeclaredWrites = writes;
     }
 
     /** Returns whether the command was resent to another server after a failover, which invalidates scan cursors. */

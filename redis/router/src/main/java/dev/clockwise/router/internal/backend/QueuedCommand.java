@@ -1,6 +1,6 @@
 package dev.clockwise.router.internal.backend;
 
-import dev.clockwise.router.internal.catalog.Script;
+import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.internal.resp.RequestReader;

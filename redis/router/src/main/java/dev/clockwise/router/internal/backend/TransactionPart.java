@@ -17,4 +17,9 @@ public record TransactionPart(
         Node node,
         @Nullable DedicatedConnection connection,
         List<QueuedCommand> commands,
-        Function<ByteBuf, Call> callFactory) {}
+        Function<ByteBuf, Call> callFactory) {
+
+    public boolean runsScript() {
+        return commands.stream().anyMatch(queued -> queued.spec().runsScript());
+    }
+}

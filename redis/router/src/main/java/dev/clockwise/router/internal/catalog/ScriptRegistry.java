@@ -12,6 +12,7 @@ import dev.clockwise.router.internal.io.ServerText;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.node.Handshake;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.router.internal.script.ScriptCache;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ public final class ScriptRegistry implements TableWatcher {
     private final FleetLoop loop;
     private final Function<RoutingTable, ScriptPolicy> policies;
 
-    private final ScriptCache cache = new ScriptCache();
+    private final ScriptCache cache;
 
     /** The last seen {@code run_id} of each server. */
     private final Map<Endpoint, String> runIds = new HashMap<>();
@@ -54,15 +55,15 @@ public final class ScriptRegistry implements TableWatcher {
 
     private RoutingTable currentTable;
 
-    public ScriptRegistry(FleetLoop loop, RoutingTable currentTable, Function<RoutingTable, ScriptPolicy> policies) {
+    public ScriptRegistry(
+            FleetLoop loop,
+            RoutingTable currentTable,
+            ScriptCache cache,
+            Function<RoutingTable, ScriptPolicy> policies) {
+        this.cache = cache;
         this.policies = policies;
         this.loop = loop;
         this.currentTable = currentTable;
-    }
-
-    /** Returns the scripts that this router has. */
-    public ScriptCache cache() {
-        return cache;
     }
 
     /** Starts tracking the nodes, including joining nodes if the router starts during a move. */
@@ -108,7 +109,7 @@ public final class ScriptRegistry implements TableWatcher {
         Map<Node, CompletableFuture<Map<String, Value.Text>>> fetched = new HashMap<>();
 
         return Futures.allOf(next.activeOrJoining().stream()
-                .filter(node -> !currentTable.isActive(node) || policy.needsFullLoad(currentTable))
+                .filter(node -> !currentTable.isActive(node))
                 .map(node -> copyScripts(currentTable, node, policy, fetched))
                 .toList());
     }
@@ -159,11 +160,7 @@ public final class ScriptRegistry implements TableWatcher {
         NodeConnection connection = loop.connections().openExclusive(target, RedisProtocol.CONTROL);
         List<Value.Text> bodies =
                 cache.loadedBodies(MAX_SCRIPTS).stream().map(Value.Text::new).toList();
-        CompletableFuture<Void> scripts = CompletableFuture.allOf(
-                load(connection, "SCRIPT", bodies),
-                Futures.allOf(bodies.stream()
-                        .map(script -> policy.loadRewritten(connection, script.bytes()))
-                        .toList()));
+        CompletableFuture<Void> scripts = load(connection, "SCRIPT", bodies);
         connection.close();
         if (policy.inheritsFunctions(before, currentTable, target)) {
             return scripts;

@@ -16,6 +16,7 @@ public final class ClientMeter {
     final LongAdder evictions = new LongAdder();
     private final LongAdder lostReplies = new LongAdder();
     private final RejectionMeter rejections = new RejectionMeter();
+    private final RejectionMeter scriptNotices = new RejectionMeter();
 
     void recordRejection(ClientSession session, RouterError error) {
         rejections.record(error, session.sink().remoteAddress(), session.loop().nanoTime());
@@ -39,6 +40,11 @@ public final class ClientMeter {
 
     public RejectionMeter rejections() {
         return rejections;
+    }
+
+    /** Returns the calls with the severity {@code NOTICE}. They were served, so they are counted apart from rejections. */
+    public RejectionMeter scriptNotices() {
+        return scriptNotices;
     }
 
     /** Returns how often clients were throttled by their rate limit. */

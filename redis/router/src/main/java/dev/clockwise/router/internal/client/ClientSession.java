@@ -272,10 +272,20 @@ public final class ClientSession {
             return false;
         }
         lastAwaitingRequest = requests.count();
+        suspendUntil(limit(task, timeoutNanos));
+        return true;
+    }
+
+    /** Returns a future that completes with a task, or after a timeout. */
+    CompletableFuture<?> limit(CompletableFuture<?> task, long timeoutNanos) {
         CompletableFuture<Void> timeout = new CompletableFuture<>();
         loop.schedule(timeoutNanos, () -> timeout.complete(null));
-        suspendUntil(CompletableFuture.anyOf(task, timeout));
-        return true;
+        return CompletableFuture.anyOf(task, timeout);
+    }
+
+    /** Counts a call that was served although the script guard would refuse it, or could not check it. */
+    public void recordScriptNotice(RouterError notice) {
+        meter().scriptNotices().record(notice, sink().remoteAddress(), loop.nanoTime());
     }
 
     /** Makes the commands in flight report an outage with an error reply, because a later command must not be lost. */

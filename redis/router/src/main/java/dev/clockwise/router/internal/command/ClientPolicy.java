@@ -2,6 +2,7 @@ package dev.clockwise.router.internal.command;
 
 import dev.clockwise.router.internal.command.session.Authenticator;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import java.util.List;
 import java.util.Set;
 
@@ -21,5 +22,8 @@ public record ClientPolicy(
 
     /** The policy of the Java API, whose typed replies can represent a partly failed MGET. */
     public static final ClientPolicy JAVA_API = new ClientPolicy(
-            Authenticator.NONE, 0, new Compatibility(MultiKeyRule.SAME_TAG, false, false, true, Set.of()), List.of());
+            Authenticator.NONE,
+            0,
+            new Compatibility(MultiKeyRule.SAME_TAG, GuardMode.ENFORCE, false, false, true, Set.of()),
+            List.of());
 }

@@ -2,6 +2,7 @@ package dev.clockwise.router.internal.command;
 
 import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import java.util.Set;
 
@@ -9,6 +10,7 @@ import java.util.Set;
  * Options that make the router behave more like a single Redis server.
  *
  * @param multiKeyRule which keys may be combined in a command that cannot be split
+ * @param scriptGuard what to do about a script that uses keys which may be on another node
  * @param splitTransactions whether a transaction without WATCH may span nodes; it is then atomic only within each node
  * @param exactSubscribers whether each subscriber gets its own node connections, so that subscriber counts are exact
  * @param partialMget whether MGET returns an error in place of each value of a failed node, instead of one error
@@ -16,6 +18,7 @@ import java.util.Set;
  */
 public record Compatibility(
         MultiKeyRule multiKeyRule,
+        GuardMode scriptGuard,
         boolean splitTransactions,
         boolean exactSubscribers,
         boolean partialMget,
@@ -31,7 +34,14 @@ public record Compatibility(
 
     /** Creates options without partial replies or denied commands. */
     public Compatibility(MultiKeyRule multiKeyRule, boolean splitTransactions, boolean exactSubscribers) {
-        this(multiKeyRule, splitTransactions, exactSubscribers, false, Set.of());
+        this(multiKeyRule, GuardMode.ENFORCE, splitTransactions, exactSubscribers, false, Set.of());
+    }
+
+    /** Returns the guard's mode. It cannot tell which keys happen to share a node, so it only records if that suffices. */
+    public GuardMode effectiveScriptGuard() {
+        return multiKeyRule == MultiKeyRule.SAME_NODE && scriptGuard == GuardMode.ENFORCE
+                ? GuardMode.RECORD
+                : scriptGuard;
     }
 
     /** Returns whether transactions are split although clients cannot keep related keys on one node. */

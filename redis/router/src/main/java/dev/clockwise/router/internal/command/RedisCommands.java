@@ -3,7 +3,6 @@ package dev.clockwise.router.internal.command;
 import dev.clockwise.router.internal.backend.Backend;
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.catalog.CommandDiscovery;
-import dev.clockwise.router.internal.catalog.ScriptCache;
 import dev.clockwise.router.internal.channels.SubscriptionHub;
 import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.client.PendingReply;
@@ -23,6 +22,7 @@ import dev.clockwise.router.internal.hot.Sampler;
 import dev.clockwise.router.internal.io.MemoryBudget;
 import dev.clockwise.router.internal.route.Databases;
 import dev.clockwise.router.internal.route.RoutePlanner;
+import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.wire.internal.Limits;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
@@ -55,7 +55,7 @@ public final class RedisCommands {
     private final ClientRegistry clients;
     private final ClientPolicy clientPolicy;
     private final CommandDiscovery discovery;
-    private final ScriptCache scriptCache;
+    private final RouterScripts scripts;
     private final Sampler sampler;
 
     private final Set<RedisClient> localClients = new LinkedHashSet<>();
@@ -72,7 +72,7 @@ public final class RedisCommands {
         this.loop = loop;
         this.backends = backends;
         this.discovery = shared.discovery();
-        this.scriptCache = shared.scripts();
+        this.scripts = shared.scripts();
         this.clients = shared.clients();
         this.clientPolicy = clientPolicy;
         this.sampler = new Sampler(loop, shared.samples());
@@ -124,6 +124,8 @@ public final class RedisCommands {
             }
             spec = discovery.table().find(request); // another thread may have just extended the table
         } else if (!clients.subscribeBarrier().isEmpty() && tryAwaitSubscriptions(session, backend, spec, request)) {
+            return false;
+        } else if (client.scripts().tryAwaitStore(spec, request)) {
             return false;
         }
         boolean inTransaction = client.transaction().isOpen();
@@ -200,7 +202,7 @@ public final class RedisCommands {
                 spec.name().equals("watch")
                         || (spec.name().equals("exec") && client.transaction().needsDedicatedConnection(backend));
             case LOCAL ->
-                Set.of("hello", "auth", "reset").contains(spec.name())
+                Set.of("hello", "auth", "reset", "script|exists").contains(spec.name())
                         || Databases.selectsAnother(
                                 spec, request, client.session().database());
             case REFUSED -> spec.name().equals("wait");
@@ -257,7 +259,7 @@ public final class RedisCommands {
         ConnectedClient(ClientSession session, Compatibility compatibility) {
             super(
                     session,
-                    scriptCache,
+                    scripts,
                     discovery::table,
                     compatibility.splitTransactions(),
                     compatibility.exactSubscribers());

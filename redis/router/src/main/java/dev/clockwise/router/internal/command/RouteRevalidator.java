@@ -47,7 +47,8 @@ record RouteRevalidator(Function<RoutingTable, Backend> backends, CommandDiscove
     private boolean routesTo(RoutePlanner planner, Request request, Node node) {
         CommandSpec spec = discovery.table().find(request);
         // A write that needs replication must be planned again, because the older table may not have had replicas.
-        if (spec == null || planner.requiresReplication(spec)) {
+        // A script's call has the guard's rule under that table.
+        if (spec == null || spec.runsScript() || planner.requiresReplication(spec)) {
             return false;
         }
         List<byte[]> keys = planner.keys().copyAll(spec, request);

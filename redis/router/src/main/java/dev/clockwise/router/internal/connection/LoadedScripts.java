@@ -11,41 +11,50 @@ import org.jspecify.annotations.Nullable;
 public final class LoadedScripts {
     private static final int MAX_SCRIPTS = 1024;
 
-    /** One attempt to load a script. */
+    /** The attempts to load one script. */
     public static final class Load {
-        private final long version;
+        private long version;
         private byte @Nullable [] serverSha;
 
-        private Load(long version) {
-            this.version = version;
+        /** Returns the script's version at the latest attempt. */
+        public long version() {
+            return version;
         }
 
-        /** Returns the SHA with which the server replied; null until then, or if it refused the script. */
+        /** Returns the SHA with which the server has last replied; null until then, or if it refused the script. */
         public byte @Nullable [] serverSha() {
             return serverSha;
         }
 
-        public void confirm(byte[] sha) {
+        public void confirm(byte @Nullable [] sha) {
             serverSha = sha;
         }
     }
 
     private final Map<String, Load> loads = new LinkedHashMap<>(16, 0.75f, true);
+    private boolean serverFull;
 
-    /** Returns the attempt to load this or a later version of a script, or null if there has been none. */
-    public @Nullable Load find(String sha, long version) {
-        Load load = loads.get(sha);
-        return load != null && load.version >= version ? load : null;
+    public @Nullable Load find(String sha) {
+        return loads.get(sha);
     }
 
     /** Records a new attempt. */
     public Load start(String sha, long version) {
-        Load load = new Load(version);
-        loads.put(sha, load);
+        Load load = loads.computeIfAbsent(sha, absent -> new Load());
+        load.version = version;
         if (loads.size() > MAX_SCRIPTS) {
             loads.remove(loads.keySet().iterator().next());
         }
         return load;
+    }
+
+    /** Returns whether the server's script cache had no room for the latest new script. */
+    public boolean isServerFull() {
+        return serverFull;
+    }
+
+    public void setServerFull(boolean full) {
+        serverFull = full;
     }
 
     public void remove(String sha) {
@@ -54,5 +63,6 @@ public final class LoadedScripts {
 
     public void clear() {
         loads.clear();
+        serverFull = false;
     }
 }

@@ -16,14 +16,20 @@ public enum Reason {
     DISCONNECTED(Severity.OUTAGE, "see docs/guides/failures.md"),
     REPLICATION(Severity.OUTAGE, "see docs/reference/replication.md"),
     NO_USERS(Severity.WARNING, "add 'users' to the server document, or remove the client's password"),
-    NO_SCRIPT(Severity.WARNING, "load the script with SCRIPT LOAD through every router"),
+    NO_SCRIPT(Severity.WARNING, "load the script with SCRIPT LOAD"),
     AUTH(Severity.ROUTINE, "check the client's user and password"),
     INVALID(Severity.ROUTINE, "correct the command, which Redis would reject too"),
     ABORTED(Severity.ROUTINE, "see the rejection of the queued command"),
 
     UNSUPPORTED(Severity.WARNING, "see docs/reference/redis-commands.md for what the router supports"),
     /** Replaces {@link #UNSUPPORTED} and {@link #DENIED} for the commands that clients try when they connect. */
-    PROBE(Severity.ROUTINE, "none is needed if the client continues");
+    PROBE(Severity.ROUTINE, "none is needed if the client continues"),
+    /** The script guard only records, and would have refused the call. */
+    RECORDED(Severity.NOTICE, "use a hash tag"),
+    /** A function, or a script whose body no router has. */
+    UNGUARDED(
+            Severity.NOTICE,
+            "make sure that it declares all its keys, or send it as a script with EVAL or SCRIPT LOAD");
 
     /** What a rejection means for an operator, most urgent first. */
     public enum Severity {
@@ -32,7 +38,9 @@ public enum Reason {
         /** The command fails only while a node is down, full or slow. */
         OUTAGE,
         /** Redis would reject the command too, or clients ignore the error. */
-        ROUTINE
+        ROUTINE,
+        /** The command was served, but a script in it may have missed keys on other nodes. */
+        NOTICE
     }
 
     private final Severity severity;

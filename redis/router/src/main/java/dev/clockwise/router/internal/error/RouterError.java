@@ -100,6 +100,10 @@ public record RouterError(
                 prefix, isProbe ? Reason.PROBE : reason, name, problem, remedy, discardsTransaction, isOutage);
     }
 
+    public RouterError withReason(Reason newReason) {
+        return new RouterError(prefix, newReason, command, problem, remedy, discardsTransaction, isOutage);
+    }
+
     /** Sets whether the cause is an {@linkplain #isOutage outage}. */
     public RouterError withOutage(boolean outage) {
         return new RouterError(prefix, reason, command, problem, remedy, discardsTransaction, outage);
@@ -107,7 +111,7 @@ public record RouterError(
 
     /** Returns this error as it is counted if the router closes the client's connection instead of sending it. */
     public RouterError asDisconnect() {
-        return new RouterError(prefix, Reason.DISCONNECTED, command, problem, remedy, discardsTransaction, isOutage);
+        return withReason(Reason.DISCONNECTED);
     }
 
     @Override
@@ -123,6 +127,7 @@ public record RouterError(
 
     /** Returns the text for operators, which has no remedy, values or passwords. */
     public String summary(boolean showKeys) {
-        return prefix + " " + (showKeys && !problem.keys.isEmpty() ? problem.text : problem.redacted);
+        return (reason.severity() == Reason.Severity.NOTICE ? "" : prefix + " ")
+                + (showKeys && !problem.keys.isEmpty() ? problem.text : problem.redacted);
     }
 }

@@ -2,11 +2,12 @@ package dev.clockwise.router.internal.redis;
 
 import dev.clockwise.router.internal.backend.Backend;
 import dev.clockwise.router.internal.backend.ReplicaReader;
-import dev.clockwise.router.internal.catalog.ScriptCache;
+import dev.clockwise.router.internal.backend.ScriptServices;
 import dev.clockwise.router.internal.catalog.ScriptPolicy;
 import dev.clockwise.router.internal.catalog.ScriptRegistry;
 import dev.clockwise.router.internal.cluster.routing.ClusterBackend;
 import dev.clockwise.router.internal.cluster.routing.ClusterPlanner;
+import dev.clockwise.router.internal.command.Compatibility;
 import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.fleet.RoutingTable;
@@ -14,13 +15,12 @@ import dev.clockwise.router.internal.hot.NearCache;
 import dev.clockwise.router.internal.hot.NearCacheReader;
 import dev.clockwise.router.internal.rehearsal.RehearsalRecorder;
 import dev.clockwise.router.internal.replication.Replicator;
-import dev.clockwise.router.internal.replication.ScriptCatalog;
 import dev.clockwise.router.internal.replication.routing.ReplicaPlanner;
 import dev.clockwise.router.internal.replication.routing.ReplicatedBackend;
-import dev.clockwise.router.internal.replication.routing.ReplicatedScriptPolicy;
 import dev.clockwise.router.internal.replication.routing.ReplicatedScripts;
 import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.standalone.RehearsingPlanner;
 import dev.clockwise.router.internal.standalone.StandaloneBackend;
 import dev.clockwise.router.internal.standalone.StandalonePlanner;
@@ -30,21 +30,24 @@ import org.jspecify.annotations.Nullable;
 /** Selects the backend implementation for each routing table. Thread-safe. */
 final class BackendSelector {
     private final KeyPolicy policy;
-    private final ScriptCatalog wrappedScripts = new ScriptCatalog();
-    private final ScriptRegistry scripts;
+    private final RouterScripts knownScripts;
+    private final ScriptRegistry registry;
     private final RehearsalRecorder recorder;
 
     BackendSelector(Fleet fleet, KeyPolicy policy, RehearsalRecorder recorder) {
         this.recorder = recorder;
         this.policy = policy;
         FleetLoop control = fleet.controlLoop();
-        this.scripts = new ScriptRegistry(control, fleet.table(), this::scriptPolicy);
-        control.watch(scripts);
-        control.eventLoop().execute(scripts::start);
+        this.knownScripts = RouterScripts.of(control);
+        this.registry = new ScriptRegistry(control, fleet.table(), knownScripts.cache(), BackendSelector::scriptPolicy);
+        control.watch(registry);
+        control.watch(knownScripts.store());
+        control.eventLoop().execute(registry::start);
+        knownScripts.store().onTableChanged(fleet.table());
     }
 
-    ScriptCache scriptCache() {
-        return scripts.cache();
+    RouterScripts scripts() {
+        return knownScripts;
     }
 
     private enum Mode {
@@ -60,10 +63,10 @@ final class BackendSelector {
         }
     }
 
-    private ScriptPolicy scriptPolicy(RoutingTable table) {
+    private static ScriptPolicy scriptPolicy(RoutingTable table) {
         return switch (Mode.of(table)) {
             case STANDALONE -> ScriptPolicy.DEFAULT;
-            case REPLICATED -> new ReplicatedScriptPolicy(wrappedScripts);
+            case REPLICATED -> ReplicatedScripts.POLICY;
             case CLUSTER -> ClusterBackend.SCRIPT_POLICY;
         };
     }
@@ -74,11 +77,12 @@ final class BackendSelector {
      */
     Function<RoutingTable, Backend> forLoop(
             FleetLoop loop,
-            MultiKeyRule rule,
+            Compatibility compatibility,
             Replicator replicator,
             ReplicaReader replicaReader,
             @Nullable NearCache cache) {
-        ReplicatedScripts replicatedScripts = new ReplicatedScripts(loop, wrappedScripts);
+        MultiKeyRule rule = compatibility.multiKeyRule();
+        ScriptServices scripts = new ScriptServices(knownScripts, registry, compatibility.effectiveScriptGuard());
         Function<RoutingTable, Backend> factory = table -> switch (Mode.of(table)) {
             case STANDALONE ->
                 new StandaloneBackend(
@@ -90,12 +94,7 @@ final class BackendSelector {
                         replicaReader);
             case REPLICATED ->
                 new ReplicatedBackend(
-                        loop,
-                        new ReplicaPlanner(loop, table, policy, rule),
-                        scripts,
-                        replicaReader,
-                        replicator,
-                        replicatedScripts);
+                        loop, new ReplicaPlanner(loop, table, policy, rule), scripts, replicaReader, replicator);
             case CLUSTER ->
                 new ClusterBackend(loop, new ClusterPlanner(loop, table, policy, rule), scripts, replicaReader);
         };

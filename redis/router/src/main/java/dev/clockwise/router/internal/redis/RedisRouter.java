@@ -33,7 +33,6 @@ import dev.clockwise.router.internal.replication.routing.ReplicaPolicy;
 import dev.clockwise.router.internal.route.HoldPolicy;
 import dev.clockwise.router.internal.route.KeyOwners;
 import dev.clockwise.router.internal.route.KeyPolicy;
-import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.route.ReroutePolicy;
 import dev.clockwise.router.internal.standalone.TrackingGuard;
 import dev.clockwise.topology.TopologySource;
@@ -116,7 +115,7 @@ public final class RedisRouter implements AutoCloseable {
             controlLoop.eventLoop().execute(() -> cache.onTableChanged(controlLoop.table()));
         }
         nearCache = cache;
-        shared = new SharedCommandState(discovery, backends.scriptCache(), clients, fleet.waits(), samples);
+        shared = new SharedCommandState(discovery, backends.scripts(), clients, fleet.waits(), samples);
     }
 
     /** Creates the command handler for one event loop's clients. */
@@ -125,10 +124,12 @@ public final class RedisRouter implements AutoCloseable {
             warnOfSplitsWithoutTag(loop, clientPolicy.compatibility());
         }
         Replicator replicator = new Replicator(loop, replicationMeter, supervisor::refreshTopology);
-        MultiKeyRule rule = clientPolicy.compatibility().multiKeyRule();
         ReplicaReader replicaReader = new ReplicaReader(loop, replicaMonitor, readMeter);
         return new RedisCommands(
-                loop, backends.forLoop(loop, rule, replicator, replicaReader, nearCache), clientPolicy, shared);
+                loop,
+                backends.forLoop(loop, clientPolicy.compatibility(), replicator, replicaReader, nearCache),
+                clientPolicy,
+                shared);
     }
 
     /** Warns once, at the start or after the first topology change that causes the risk. */

@@ -109,6 +109,7 @@ public final class RejectionMeter {
         switch (reason.severity()) {
             case WARNING -> LOG.warn("rejected '{}' from {} ({}, {} in total): {}; remedy: {}", arguments);
             case OUTAGE -> LOG.info("could not serve '{}' from {} ({}, {} in total): {}; remedy: {}", arguments);
+            case NOTICE -> LOG.info("served '{}' from {} ({}, {} in total): {}; remedy: {}", arguments);
             case ROUTINE -> {}
         }
     }

@@ -5,6 +5,7 @@ import dev.clockwise.router.internal.fence.Sha1;
 import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.router.internal.script.LuaSource;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
@@ -42,7 +43,7 @@ public final class ReplicationScript {
 
     /** Returns the text of the script. Its first line identifies the script in a server's slow log. */
     public static String source() {
-        return "-- clockwise:replication\n" + LuaSource.load("node.lua");
+        return "-- clockwise:replication\n" + LuaSource.load(ReplicationScript.class, "node.lua");
     }
 
     /**
@@ -77,14 +78,6 @@ public final class ReplicationScript {
      */
     public static CompletableFuture<Value> registerScript(NodeClient client, String sha, String wrappedSha) {
         return evalUnversioned(client, "script", sha, wrappedSha);
-    }
-
-    /**
-     * Fetches the SHA that {@link #registerScript} has recorded on a server. The reply is nil if the script is not
-     * registered.
-     */
-    public static CompletableFuture<Value> findScript(NodeClient client, String sha) {
-        return client.execute("HGET", ReservedKeys.REPLICATION, "script " + sha);
     }
 
     /** Fetches the sequence number of the server's last take. Any failure results in a value that is not text. */

@@ -2,18 +2,22 @@ package dev.clockwise.router.internal.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.ShardPrefix;
+import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.Remedy;
 import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -61,6 +65,37 @@ public final class CrossNodeErrors {
         return new RefusedException(ErrorPrefix.CROSSNODE.error(problem).withRemedy(remedy(table, keys, alternatives)));
     }
 
+    /** Returns the error for a call inside a script, which the guard has refused or only recorded. */
+    public static RouterError inScript(RoutingTable table, String sha, ScriptViolation violation, boolean refused) {
+        boolean hasKeys = violation.declaredKey().length > 0;
+        String problem = violation.isPattern()
+                ? "a pattern that can match keys on other nodes ("
+                : hasKeys
+                        ? "a key or channel that does not stay with its declared keys ("
+                        : "a sharded key or channel, and declares no key (";
+        String names = formatKey(Unpooled.wrappedBuffer(violation.key()))
+                + (violation.isPattern() ? "*" : "")
+                + (hasKeys ? ", declared " + formatKey(Unpooled.wrappedBuffer(violation.declaredKey())) : "");
+        List<ShardPrefix> prefixes = violation.prefixesToUnshard(table.placement());
+        String advice;
+        if (!violation.isPattern()) {
+            advice = (prefixes.isEmpty() && hasKeys ? tagAdvice(table) + " and " : prefixes.isEmpty() ? "" : ", or ")
+                    + "declare one of the keys that the script uses";
+        } else if (prefixes.isEmpty()) {
+            advice = "send the command outside the script, or start the pattern with the hash tag of a declared key";
+        } else {
+            boolean followsTags =
+                    table.topology().sharding().filter(Sharding::followsTags).isPresent();
+            advice = (followsTags ? ", try --no-follow-tags" : "") + ", or send the command outside the script";
+        }
+        return ErrorPrefix.CROSSNODE
+                .error("script " + sha + " called '"
+                        + Formatting.abbreviate(violation.command().toLowerCase(Locale.ROOT)) + "' with " + problem)
+                .withKeys(names, refused ? "), and was stopped before that call; its earlier writes remain" : ")")
+                .withRemedy(Remedy.afterColon(advice + "; see docs/reference/scripts.md")
+                        .withPrefixesToUnshard(prefixes));
+    }
+
     /** Returns the end of a remedy that offers another way to send a command, or an empty string if there is none. */
     public static String alternative(CommandSpec spec, String separateCommands) {
         if (spec.routingMode() == RoutingMode.SPLIT) {
@@ -72,7 +107,7 @@ public final class CrossNodeErrors {
     /** Lists the first keys of a request, each followed by its location. */
     public static String listKeys(Request request, RequestKeys keys, IntFunction<String> location) {
         return IntStream.range(0, Math.min(MAX_LISTED_KEYS, keys.size()))
-                .mapToObj(i -> formatKey(request, keys.argumentIndex(i)) + location.apply(i))
+                .mapToObj(i -> formatKey(request.argument(keys.argumentIndex(i))) + location.apply(i))
                 .collect(Collectors.joining(
                         ", ",
                         "",
@@ -102,8 +137,7 @@ public final class CrossNodeErrors {
                 : "give them the same " + tag.open() + "tag" + tag.close();
     }
 
-    private static String formatKey(Request request, int argument) {
-        ByteBuf key = request.argument(argument);
+    private static String formatKey(ByteBuf key) {
         String text =
                 key.toString(key.readerIndex(), Math.min(MAX_KEY_BYTES, key.readableBytes()), StandardCharsets.UTF_8);
         return text.replaceAll("\\p{Cntrl}", "?") + (key.readableBytes() > MAX_KEY_BYTES ? "…" : "");

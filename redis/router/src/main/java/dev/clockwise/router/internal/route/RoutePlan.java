@@ -4,6 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The commands that one client request sends to the nodes.
@@ -23,6 +25,18 @@ public record RoutePlan(
     /** Creates a plan that sends the whole request to each of its nodes. */
     RoutePlan(List<Part> parts, ReplyAggregation join) {
         this(parts, join, NOT_SPLIT, "nodes");
+    }
+
+    /** Returns this plan with a further action for each node. */
+    public RoutePlan withFollowUp(Function<Node, Route.FollowUp> followUpOf) {
+        List<Part> extended = parts.stream()
+                .map(part -> new Part(
+                        part.node,
+                        part.frame,
+                        Stream.concat(part.followUps.stream(), Stream.of(followUpOf.apply(part.node)))
+                                .toList()))
+                .toList();
+        return new RoutePlan(extended, join, partOfKey, partsName);
     }
 
     /** Returns the node for the request's key at the given index. */

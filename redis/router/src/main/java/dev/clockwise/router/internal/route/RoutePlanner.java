@@ -150,6 +150,11 @@ public class RoutePlanner {
         }
     }
 
+    /** Returns whether a cutover is in progress whose moving keys a script could use without declaring any of them. */
+    public final boolean mustHoldScripts() {
+        return table.isSwitching() && GuardRule.mayChangeInMove(table);
+    }
+
     /** Returns whether the node with this id and address currently serves a key. */
     public final boolean serves(Node node, byte[] key, KeyPolicy.Use use) {
         return servesUnder(table, node, key, use);
@@ -233,7 +238,7 @@ public class RoutePlanner {
             return List.of(new Route.To(requireOwner(channelNode(spec, request)), null));
         }
         keys.find(spec, request);
-        if (keys.size() == 0 && spec.isScript()) {
+        if (spec.isScript() && (keys.size() == 0 || mustHoldScripts())) {
             holdDuringCutover();
         }
         List<Route.To> routes = new ArrayList<>(keys.size());
@@ -318,6 +323,12 @@ public class RoutePlanner {
 
     /** Called for each accepted command that works only with one node. */
     public void onSingleNodeCommand(CommandSpec spec) {}
+
+    /** Called for each call inside a script that the guard has reported. */
+    public void onScriptViolation(ScriptViolation violation) {}
+
+    /** Called for a function or unknown script that declares no key, if the topology has no unsharded node. */
+    public void onKeylessCall(CommandSpec spec) {}
 
     static boolean areOnSameNode(List<Route.To> routes) {
         for (Route.To route : routes) {

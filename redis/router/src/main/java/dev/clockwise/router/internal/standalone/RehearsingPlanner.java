@@ -14,6 +14,7 @@ import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.route.RequestKeys;
 import dev.clockwise.router.internal.route.Route;
+import dev.clockwise.router.internal.route.ScriptViolation;
 import dev.clockwise.router.internal.route.TransactionKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
@@ -61,6 +62,22 @@ public final class RehearsingPlanner extends StandalonePlanner {
     @Override
     public void onSingleNodeCommand(CommandSpec spec) {
         recorder.record(settings, new RehearsalRecord.Subject(Outcome.UNSUPPORTED, spec.name(), List.of()), () -> "");
+    }
+
+    @Override
+    public void onScriptViolation(ScriptViolation violation) {
+        List<byte[]> keys = List.of(violation.declaredKey(), violation.key());
+        if (violation.isPattern()) {
+            record(Outcome.REFUSED, "eval", keys, violation.prefixesToUnshard(placement).stream(), violation.key());
+        } else {
+            check("eval", keys, Outcome.REFUSED, false);
+        }
+    }
+
+    @Override
+    public void onKeylessCall(CommandSpec spec) {
+        recorder.record(
+                settings, new RehearsalRecord.Subject(Outcome.REFUSED, spec.name(), List.of()), () -> "without keys");
     }
 
     @Override

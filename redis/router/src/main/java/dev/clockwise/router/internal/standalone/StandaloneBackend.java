@@ -4,19 +4,16 @@ import dev.clockwise.Node;
 import dev.clockwise.router.internal.backend.AbstractBackend;
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.backend.ReplicaReader;
-import dev.clockwise.router.internal.catalog.ScriptRegistry;
+import dev.clockwise.router.internal.backend.ScriptServices;
 import dev.clockwise.router.internal.connection.InternalCall;
 import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.fence.Fence;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.identity.RouterFlush;
-import dev.clockwise.router.internal.route.Route;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 import io.netty.buffer.ByteBuf;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 public class StandaloneBackend extends AbstractBackend {
 
     public StandaloneBackend(
-            FleetLoop loop, RoutePlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
+            FleetLoop loop, RoutePlanner planner, ScriptServices scripts, ReplicaReader replicaReader) {
         super(loop, planner, scripts, replicaReader);
     }
 
@@ -54,17 +51,13 @@ public class StandaloneBackend extends AbstractBackend {
      * recorded, because an embedded router may be closed right afterward.
      */
     private void flush(Command command, ReplyJoiner joiner) {
-        RoutePlan plan = plan(command);
-        List<RoutePlan.Part> parts = new ArrayList<>();
-        for (RoutePlan.Part part : plan.parts()) {
-            NodeConnection database0 = loop.connections().shared(part.node());
+        RoutePlan plan = plan(command).withFollowUp(node -> {
+            NodeConnection database0 = loop.connections().shared(node);
             CompletableFuture<?> unused =
-                    Fence.restoreAfterFlush(command.session().connection(part.node()), database0);
-            List<Route.FollowUp> followUps = new ArrayList<>(part.followUps());
-            followUps.add(flushed -> RouterFlush.record(flushed, database0));
-            parts.add(new RoutePlan.Part(part.node(), part.frame(), followUps));
-        }
-        sendPlan(command, new RoutePlan(parts, plan.join(), plan.partOfKey(), plan.partsName()), joiner);
+                    Fence.restoreAfterFlush(command.session().connection(node), database0);
+            return flushed -> RouterFlush.record(flushed, database0);
+        });
+        sendPlan(command, plan, joiner);
     }
 
     /** Forwards a script or function command to a joining node. The client's reply does not wait for it. */

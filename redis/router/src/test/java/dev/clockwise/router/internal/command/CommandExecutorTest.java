@@ -8,8 +8,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.backend.ReplicaReader;
+import dev.clockwise.router.internal.backend.ScriptServices;
 import dev.clockwise.router.internal.catalog.CommandDiscovery;
-import dev.clockwise.router.internal.catalog.ScriptCache;
 import dev.clockwise.router.internal.catalog.ScriptPolicy;
 import dev.clockwise.router.internal.catalog.ScriptRegistry;
 import dev.clockwise.router.internal.client.ClientSession;
@@ -29,6 +29,8 @@ import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.route.ReroutePolicy;
 import dev.clockwise.router.internal.route.Route;
 import dev.clockwise.router.internal.route.RoutePlanner;
+import dev.clockwise.router.internal.script.GuardMode;
+import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.standalone.StandaloneBackend;
 import dev.clockwise.router.internal.transport.EventLoops;
 import dev.clockwise.router.testing.TestFleet;
@@ -235,13 +237,13 @@ class CommandExecutorTest {
                                 table -> new StandaloneBackend(
                                         loop,
                                         new RoutePlanner(loop, table, policy, MultiKeyRule.SAME_NODE),
-                                        new ScriptRegistry(loop, table, any -> ScriptPolicy.DEFAULT),
+                                        scriptServices(loop),
                                         new ReplicaReader(
                                                 loop, router.redisRouter().replicaMonitor(), new ReadMeter())),
                                 ClientPolicy.OPEN,
                                 new SharedCommandState(
                                         CommandDiscovery.start(loop),
-                                        new ScriptCache(),
+                                        RouterScripts.of(loop),
                                         new ClientRegistry(),
                                         router.fleet().waits(),
                                         KeySampleSink.NONE))
@@ -296,7 +298,7 @@ class CommandExecutorTest {
             super(
                     loop,
                     new RoutePlanner(loop, loop.table(), new FollowUpPolicy(), MultiKeyRule.SAME_NODE),
-                    new ScriptRegistry(loop, loop.table(), any -> ScriptPolicy.DEFAULT),
+                    scriptServices(loop),
                     replicaReader);
         }
 
@@ -331,7 +333,7 @@ class CommandExecutorTest {
                             ClientPolicy.OPEN,
                             new SharedCommandState(
                                     CommandDiscovery.start(loop),
-                                    new ScriptCache(),
+                                    RouterScripts.of(loop),
                                     new ClientRegistry(),
                                     router.fleet().waits(),
                                     KeySampleSink.NONE))
@@ -340,5 +342,13 @@ class CommandExecutorTest {
         });
 
         await().untilAsserted(() -> assertThat(replies.all).containsExactly(":1", ":2"));
+    }
+
+    private static ScriptServices scriptServices(FleetLoop loop) {
+        RouterScripts known = RouterScripts.of(loop);
+        return new ScriptServices(
+                known,
+                new ScriptRegistry(loop, loop.table(), known.cache(), any -> ScriptPolicy.DEFAULT),
+                GuardMode.OFF);
     }
 }

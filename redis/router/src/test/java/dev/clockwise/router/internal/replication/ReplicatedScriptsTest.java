@@ -60,6 +60,10 @@ class ReplicatedScriptsTest {
                 "redis.setresp(3) return redis.call('HGETALL', '{s}hash')",
                 "return {1, 'two', {3, false}, nil, 5}",
                 "return {#KEYS, #ARGV, ARGV[#ARGV], select('#', ...)}",
+                "return _G.redis.call('INCR', '{s}hash')",
+                "return loadstring('return {redis.call(\\'HGET\\', KEYS[1] .. \\'hash\\', ...)}')('f')",
+                "return {loadstring('(', '=mine')}",
+                "return redis.error_reply('NOSCRIPT No matching script')",
                 "return redis.status_reply('FINE')",
                 "return redis.error_reply('MINE own error')",
                 "return {1, redis.error_reply('MINE nested')}",
@@ -98,7 +102,11 @@ class ReplicatedScriptsTest {
                         List<String> clientReplies =
                                 new ArrayList<>(List.of(loadReply, client.ask("EVAL", script, "1", "{s}", "x")));
                         if (!loadReply.startsWith("-")) {
-                            clientReplies.add(client.ask("EVALSHA", sha(loadReply), "1", "{s}", "x"));
+                            for (int i = 0;
+                                    i < 4;
+                                    i++) { // a script is sent in three forms, the more often it is called
+                                clientReplies.add(client.ask("EVALSHA", sha(loadReply), "1", "{s}", "x"));
+                            }
                             client.call("MULTI");
                             client.ask("EVAL", script, "1", "{s}", "x");
                             client.ask("EVALSHA", sha(loadReply), "1", "{s}", "x");
@@ -166,7 +174,7 @@ class ReplicatedScriptsTest {
                 .join()
                 .toString();
 
-        assertThat(client.call("SCRIPT EXISTS " + sha)).isEqualTo("*1\r\n:0\r\n");
+        assertThat(client.call("SCRIPT EXISTS " + sha)).isEqualTo("*1\r\n:1\r\n");
         assertThat(client.call("EVALSHA " + sha + " 1 {o}id {o}job data")).isEqualTo(":1\r\n");
         assertThat(callReplica("{o}", "HGET {o}job1 data")).isEqualTo(bulk("data"));
 

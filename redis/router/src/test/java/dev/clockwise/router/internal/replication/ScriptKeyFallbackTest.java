@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.local.RedisBinary;
+import dev.clockwise.router.internal.script.GuardMode;
+import dev.clockwise.router.internal.script.Script;
+import dev.clockwise.router.internal.script.ScriptReport;
+import dev.clockwise.router.internal.script.ScriptWrapper;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.RedisServer;
@@ -14,7 +18,6 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.internal.document.Member;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -51,10 +54,10 @@ class ScriptKeyFallbackTest {
             RENAME list out                                     | list out
             COPY list out                                       | list out
             SMOVE set out 1                                     | set out
-            SUNIONSTORE out set                                 | out
-            ZUNIONSTORE out 1 zset                              | out
+            SUNIONSTORE out set                                 | out set
+            ZUNIONSTORE out 1 zset                              | out zset
             BITFIELD out SET u8 0 1                             | out
-            BITOP NOT out text                                  | out
+            BITOP NOT out text                                  | out text
             SORT list LIMIT 0 1 store out                       | out
             SORT list GET store STORE out                       | out
             SORT list                                           | ''
@@ -91,14 +94,15 @@ class ScriptKeyFallbackTest {
                     assertThat(client.call(line)).doesNotStartWith("-");
                 }
                 String script = "redis.call('" + command.replace(" ", "', '") + "')";
-                String wrappedScript = new String(ScriptWrapper.wrap(script.getBytes(UTF_8), "0".repeat(40)), UTF_8);
+                Script wrapped = new Script(script.getBytes(UTF_8));
+                byte[] argument = ScriptWrapper.argument(ScriptWrapper.Replication.ON, GuardMode.OFF, new byte[0]);
 
-                String reply = client.ask("EVAL", wrappedScript, "0", ScriptWrapper.lastArgument(false));
+                String reply = client.ask(
+                        "EVAL", new String(wrapped.wrapper().text(), UTF_8), "0", new String(argument, UTF_8));
 
                 assertThat(reply).doesNotStartWith("-");
-                List<byte[]> writtenKeys = new ArrayList<>();
-                ScriptWrapper.unwrap(Unpooled.copiedBuffer(reply, UTF_8), writtenKeys)
-                        .release();
+                List<byte[]> writtenKeys = ScriptReport.parse(Unpooled.copiedBuffer(reply, UTF_8), wrapped.sha())
+                        .writtenKeys();
                 assertThat(String.join(
                                 " ",
                                 writtenKeys.stream()

@@ -79,6 +79,14 @@ public final class ServedCluster {
                 .history(fleet().controlLoop().nanoTime(), fleet().table().topology());
     }
 
+    /** Returns the calls of the last day that the script guard has only recorded, or could not check. */
+    public List<RejectionMeter.HistoryEntry> scriptNotices() {
+        return listener.clients()
+                .meter()
+                .scriptNotices()
+                .history(fleet().controlLoop().nanoTime(), fleet().table().topology());
+    }
+
     public Fleet fleet() {
         return listener.fleet();
     }

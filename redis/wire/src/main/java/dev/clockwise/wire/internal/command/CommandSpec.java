@@ -40,6 +40,7 @@ public final class CommandSpec {
     private final int firstChannelIndex;
     private final boolean singleChannel;
     private final boolean script;
+    private final boolean runsScript;
     private final boolean scriptBySha;
     private final boolean pop;
     private final boolean mayIncreaseMemory;
@@ -49,6 +50,7 @@ public final class CommandSpec {
         this.metadata = metadata;
         this.policy = policy;
         this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
+        this.runsScript = script && !metadata.name().contains("|");
         this.scriptBySha = script && metadata.name().startsWith("evalsha");
         this.pop = POP_COMMANDS.matcher(metadata.name()).matches();
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
@@ -167,6 +169,11 @@ public final class CommandSpec {
     /** Returns whether the command loads or runs a script or function. */
     public boolean isScript() {
         return script;
+    }
+
+    /** Returns whether the command runs a script or function. */
+    public boolean runsScript() {
+        return runsScript;
     }
 
     /** Returns whether the command takes elements from a queue, as a worker does to get a job. */

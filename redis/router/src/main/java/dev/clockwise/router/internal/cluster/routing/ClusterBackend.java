@@ -7,9 +7,9 @@ import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.backend.DedicatedConnection;
 import dev.clockwise.router.internal.backend.RedirectPolicy;
 import dev.clockwise.router.internal.backend.ReplicaReader;
+import dev.clockwise.router.internal.backend.ScriptServices;
 import dev.clockwise.router.internal.backend.TransactionPart;
 import dev.clockwise.router.internal.catalog.ScriptPolicy;
-import dev.clockwise.router.internal.catalog.ScriptRegistry;
 import dev.clockwise.router.internal.connection.Call;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.fleet.RoutingTable;
@@ -39,7 +39,7 @@ public final class ClusterBackend extends AbstractBackend {
     private final ClusterRedirects redirects;
     private final Function<ClientContext, ClusterCallTracker> newCallTracker;
 
-    public ClusterBackend(FleetLoop loop, ClusterPlanner planner, ScriptRegistry scripts, ReplicaReader replicaReader) {
+    public ClusterBackend(FleetLoop loop, ClusterPlanner planner, ScriptServices scripts, ReplicaReader replicaReader) {
         super(loop, planner, scripts, replicaReader);
         this.redirects = new ClusterRedirects(loop, Objects.requireNonNull(table.cluster()));
         this.newCallTracker = client -> new ClusterCallTracker(client, redirects, this);

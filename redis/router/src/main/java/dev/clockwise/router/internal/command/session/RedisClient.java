@@ -1,12 +1,12 @@
 package dev.clockwise.router.internal.command.session;
 
 import dev.clockwise.router.internal.backend.ClientContext;
-import dev.clockwise.router.internal.catalog.ScriptCache;
 import dev.clockwise.router.internal.channels.Subscriptions;
 import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.command.outage.OutageHandler;
 import dev.clockwise.router.internal.command.transaction.Transaction;
 import dev.clockwise.router.internal.connection.RedisProtocol;
+import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.wire.internal.command.CommandTable;
 import dev.clockwise.wire.internal.resp.RespWriter;
 import java.util.function.Supplier;
@@ -26,7 +26,7 @@ public abstract class RedisClient extends ClientContext {
 
     protected RedisClient(
             ClientSession session,
-            ScriptCache scriptCache,
+            RouterScripts routerScripts,
             Supplier<CommandTable> commands,
             boolean splitTransactions,
             boolean exactSubscribers) {
@@ -34,7 +34,7 @@ public abstract class RedisClient extends ClientContext {
         this.transaction = new Transaction(this, splitTransactions);
         this.subscriptions = new Subscriptions(session, exactSubscribers);
         this.selection = new DatabaseSelection(session);
-        this.scripts = new ClientScripts(scriptCache, session.id());
+        this.scripts = new ClientScripts(routerScripts, session);
         this.outages = new OutageHandler(this, transaction, commands);
     }
 

@@ -46,10 +46,10 @@ final class ExecHandler {
     private @Nullable Consumer<ByteBuf> partConsumer;
 
     /**
-     * Null unless the transaction contains a script. A script's error may contain line breaks, which leave extra bytes on
+     * Whether the transaction contains a script. A script's error may contain line breaks, which leave extra bytes on
      * the connection and make it unsafe to reuse.
      */
-    private @Nullable TransactionScripts scripts;
+    private boolean hasScript;
 
     private boolean readOnly = true;
 
@@ -82,13 +82,11 @@ final class ExecHandler {
         for (int i = 0; i < commands.size(); i++) {
             QueuedCommand queuedCommand = commands.get(i);
             readOnly &= queuedCommand.spec().kind() == CommandKind.READ;
+            hasScript |= queuedCommand.spec().isScript();
             if (queuedCommand.spec().routingMode() == RoutingMode.ELEMENT_SCAN) {
                 scanIndexes.set(i);
                 ByteBuf frame = ElementScans.withServerCursor(node, Unpooled.wrappedBuffer(queuedCommand.frame()));
                 commands.set(i, queuedCommand.withFrame(frame));
-            } else if (queuedCommand.spec().isScript()) {
-                scripts = scripts == null ? new TransactionScripts() : scripts;
-                commands.set(i, scripts.prepare(i, queuedCommand));
             }
         }
         return new TransactionPart(node, connection, commands, this::newCall);
@@ -115,8 +113,7 @@ final class ExecHandler {
     }
 
     private void handleReply(ByteBuf reply) {
-        if (connection != null && scripts != null && mayContainError(reply)) {
-            scripts.recordMissing(reply, node, command.pending());
+        if (connection != null && hasScript && mayContainError(reply)) {
             connection.close();
         } else if (connection != null) {
             connection.releaseAfter(reply);

@@ -293,6 +293,10 @@ public final class Transaction {
 
         try {
             requireUsableDatabases(planner);
+            if (planner.mustHoldScripts()
+                    && body.commands().stream().anyMatch(queued -> queued.spec().runsScript())) {
+                planner.holdDuringCutover();
+            }
             if (isSplittable(planner) && !aborted && !body.keys().isEmpty()) {
                 node = planner.transactions().nodeOf(body.keys());
                 if (node == null) {

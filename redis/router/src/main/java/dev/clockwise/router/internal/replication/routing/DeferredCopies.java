@@ -10,9 +10,9 @@ import dev.clockwise.router.internal.replication.Replicator;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Replicates the keys of a transaction or a blocking command on dedicated connections. Copying starts when all of the command's calls have
@@ -37,22 +37,22 @@ final class DeferredCopies {
      * the first one is sent.
      *
      * @param hasRun determines from the reply whether the keys must be copied
-     * @param unwrap converts the reply for the client, and reports the undeclared keys that scripts wrote
+     * @param undeclaredKeys returns, once the reply has arrived, the further keys that scripts have written
      */
     Call track(
             NodeConnection connection,
             Call call,
             List<byte[]> keys,
             Predicate<ByteBuf> hasRun,
-            BiFunction<ByteBuf, Consumer<byte[]>, ByteBuf> unwrap) {
+            Supplier<List<byte[]>> undeclaredKeys) {
         Replicator.WriteContext context = replicator.recordVersion(connection, membership);
         Consumer<byte[]> addKey = key -> copies.add(new PendingCopies.DeferredKey(context, key));
         keys.forEach(addKey);
         pendingCalls++;
         return new CallAttempt(call) {
             @Override
-            protected void onReply(ByteBuf arrived) {
-                ByteBuf reply = unwrap.apply(arrived, addKey);
+            protected void onReply(ByteBuf reply) {
+                undeclaredKeys.get().forEach(addKey);
                 onCallEnded(hasRun.test(reply));
                 finish(reply);
             }

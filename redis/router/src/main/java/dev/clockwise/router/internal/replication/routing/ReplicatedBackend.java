@@ -4,11 +4,10 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.backend.DedicatedConnection;
-import dev.clockwise.router.internal.backend.QueuedCommand;
 import dev.clockwise.router.internal.backend.ReplicaReader;
+import dev.clockwise.router.internal.backend.ScriptServices;
 import dev.clockwise.router.internal.backend.TransactionPart;
-import dev.clockwise.router.internal.catalog.Script;
-import dev.clockwise.router.internal.catalog.ScriptRegistry;
+import dev.clockwise.router.internal.backend.UndeclaredWrites;
 import dev.clockwise.router.internal.connection.Call;
 import dev.clockwise.router.internal.connection.Failure;
 import dev.clockwise.router.internal.connection.NodeConnection;
@@ -18,18 +17,17 @@ import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.replication.KnownValue;
 import dev.clockwise.router.internal.replication.Replicator;
 import dev.clockwise.router.internal.route.RoutePlan;
+import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.standalone.StandaloneBackend;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.Refusal;
 import dev.clockwise.wire.internal.command.RoutingMode;
-import dev.clockwise.wire.internal.resp.Request;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -45,20 +43,17 @@ public final class ReplicatedBackend extends StandaloneBackend {
     private final ReplicaPlanner planner;
     private final Membership membership;
     private final Replicator replicator;
-    private final ReplicatedScripts wrappedScripts;
 
     public ReplicatedBackend(
             FleetLoop loop,
             ReplicaPlanner planner,
-            ScriptRegistry scripts,
+            ScriptServices scripts,
             ReplicaReader replicaReader,
-            Replicator replicator,
-            ReplicatedScripts wrappedScripts) {
+            Replicator replicator) {
         super(loop, planner, scripts, replicaReader);
         this.planner = planner;
         this.membership = planner.membership();
         this.replicator = replicator;
-        this.wrappedScripts = wrappedScripts;
     }
 
     @Override
@@ -87,7 +82,6 @@ public final class ReplicatedBackend extends StandaloneBackend {
                         .isEmpty()) {
             planner.requireNotIsolated();
         }
-        wrappedScripts.resolveScripts(command, membership);
         if (command.spec().name().equals("wait") && command.routingMode() != RoutingMode.TRANSACTION) {
             AckTracker.of(command.client()).serveWait(command);
             command.request().release();
@@ -145,7 +139,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
     protected void sendKeyed(Command command, ReplyJoiner joiner) {
         List<byte[]> keys = validateAndGetKeys(command);
         RoutePlan plan = planKeyed(command);
-        if (ReplicatedScripts.isWrapped(command.spec())) {
+        if (command.spec().runsScript() && planner.requiresReplication(command.spec())) {
             sendScript(command, plan.parts().get(0), keys);
         } else {
             replicateKeys(command, keys, plan::nodeOfKey);
@@ -188,51 +182,40 @@ public final class ReplicatedBackend extends StandaloneBackend {
                 command.spec().kind() == CommandKind.READ);
     }
 
+    /** Like {@link #replicateKeys}, but the reply also waits for the undeclared keys that the script writes. */
     private void sendScript(Command command, RoutePlan.Part part, List<byte[]> keys) {
-        part.frame().release();
         Node node = part.node();
-        write(
-                command,
-                node,
-                new ScriptCall(
-                        wrappedScripts,
-                        command,
-                        node,
-                        wrap(command.spec(), command.request(), command.script()),
-                        replicateScriptKeys(command, node, keys),
-                        failure -> tryRetry(command, node, failure)));
-    }
-
-    /**
-     * Like {@link #replicateKeys}, but the reply also waits for undeclared keys. The returned consumer must be called
-     * exactly once with those keys.
-     */
-    private Consumer<List<byte[]>> replicateScriptKeys(Command command, Node node, List<byte[]> keys) {
-        if (!planner.requiresReplication(command.spec())) {
-            return undeclared -> {};
-        }
         NodeConnection connection = command.session().connection(node);
+        UndeclaredWrites writes = trackUndeclaredWrites(command, keys);
         PendingCopies copies = newPendingCopies(command, keys.size() + 1);
         keys.forEach(key -> replicator.copyPipelined(connection, membership, key, copies));
         Replicator.WriteContext context = replicator.recordVersion(connection, membership);
-        return undeclared -> {
-            copies.copyInPages(wrappedScripts.filterOwnedKeys(table, node, undeclared).stream()
-                    .map(key -> new PendingCopies.DeferredKey(context, key))
-                    .iterator());
-            copies.onCopied(membership.replicationState().tolerated());
-        };
+        write(command, node, new Relay(command, node, part.frame()) {
+            @Override
+            protected void onReply(ByteBuf reply) {
+                copyUndeclaredKeys();
+                super.onReply(reply);
+            }
+
+            @Override
+            protected void onFailure(Failure failure) {
+                copyUndeclaredKeys();
+                super.onFailure(failure);
+            }
+
+            private void copyUndeclaredKeys() {
+                copies.copyInPages(ReplicatedScripts.drainOwnedKeys(writes, table, node).stream()
+                        .map(key -> new PendingCopies.DeferredKey(context, key))
+                        .iterator());
+                copies.onCopied(membership.replicationState().tolerated());
+            }
+        });
     }
 
-    private ReplicatedScripts.Rewritten wrap(CommandSpec spec, Request request, @Nullable Script script) {
-        return wrappedScripts.rewrite(
-                request,
-                script,
-                replicator.findFullReplica(membership, planner.keys().copyAll(spec, request)) != null);
-    }
-
-    @Override
-    protected Script scriptOnServers(Script script) {
-        return wrappedScripts.wrap(script);
+    private UndeclaredWrites trackUndeclaredWrites(Command command, List<byte[]> declaredKeys) {
+        UndeclaredWrites writes = new UndeclaredWrites(replicator.findFullReplica(membership, declaredKeys) != null);
+        command.undeclaredWrites(writes);
+        return writes;
     }
 
     @Override
@@ -241,11 +224,16 @@ public final class ReplicatedBackend extends StandaloneBackend {
         if (spec.kind() == CommandKind.DELETE) {
             new ReplicatedFlush(command, planner, replicator).start();
         } else {
-            if (spec.name().equals("script|load")) {
-                wrappedScripts.load(command, table);
-            }
             super.broadcast(command, joiner);
         }
+    }
+
+    @Override
+    protected RoutePlan planBroadcast(Command command) {
+        Script loaded = command.script();
+        return loaded == null
+                ? plan(command)
+                : plan(command).withFollowUp(node -> ReplicatedScripts.registering(loaded));
     }
 
     @Override
@@ -256,12 +244,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
         Call tracked = keys.isEmpty()
                 ? call
                 : new DeferredCopies(replicator, membership, command)
-                        .track(
-                                transport(connection),
-                                call,
-                                keys,
-                                this::shouldReplicateAfter,
-                                (reply, undeclared) -> reply);
+                        .track(transport(connection), call, keys, this::shouldReplicateAfter, List::of);
         super.sendBlocking(command, connection, tracked);
     }
 
@@ -278,8 +261,16 @@ public final class ReplicatedBackend extends StandaloneBackend {
     public void sendTransaction(Command exec, List<TransactionPart> parts) {
         if (parts.get(0).connection() != null) {
             DeferredCopies copies = new DeferredCopies(replicator, membership, exec);
+            UndeclaredWrites writes = trackUndeclaredWrites(
+                    exec,
+                    parts.stream()
+                            .flatMap(part -> part.commands().stream())
+                            .filter(queued -> queued.spec().runsScript())
+                            .flatMap(queued -> queued.keys().stream())
+                            .toList());
             super.sendTransaction(
-                    exec, parts.stream().map(part -> track(part, copies)).toList());
+                    exec,
+                    parts.stream().map(part -> track(part, copies, writes)).toList());
             return;
         }
         List<byte[]> keys = new ArrayList<>();
@@ -302,38 +293,19 @@ public final class ReplicatedBackend extends StandaloneBackend {
     }
 
     /** Prepares a transaction on a dedicated connection, whose keys are replicated after its reply. */
-    private TransactionPart track(TransactionPart part, DeferredCopies copies) {
-        boolean hasScript =
-                part.commands().stream().anyMatch(queued -> queued.spec().isScript());
+    private TransactionPart track(TransactionPart part, DeferredCopies copies, UndeclaredWrites writes) {
         Node node = part.node();
         DedicatedConnection connection = Objects.requireNonNull(part.connection());
         return new TransactionPart(
                 node,
                 connection,
-                part.commands().stream().map(this::wrapIfScript).toList(),
+                part.commands(),
                 frame -> copies.track(
                         transport(connection),
                         part.callFactory().apply(frame),
                         keysToReplicate(part),
                         reply -> !RedisProtocol.isNil(reply),
-                        (reply, undeclared) -> hasScript ? unwrap(node, reply, undeclared) : reply));
-    }
-
-    private ByteBuf unwrap(Node node, ByteBuf wrappedReply, Consumer<byte[]> undeclared) {
-        List<byte[]> written = new ArrayList<>();
-        ByteBuf reply = wrappedScripts.unwrapTransaction(wrappedReply, written);
-        wrappedScripts.filterOwnedKeys(table, node, written).forEach(undeclared);
-        return reply;
-    }
-
-    private QueuedCommand wrapIfScript(QueuedCommand queued) {
-        if (!ReplicatedScripts.isWrapped(queued.spec())) {
-            return queued;
-        }
-        Request request = queued.parseRequest();
-        ByteBuf frame = wrap(queued.spec(), request, queued.script()).frame();
-        request.release();
-        return queued.withFrame(frame);
+                        () -> ReplicatedScripts.drainOwnedKeys(writes, table, node)));
     }
 
     @Override

@@ -1,17 +1,15 @@
-package dev.clockwise.router.internal.catalog;
+package dev.clockwise.router.internal.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.internal.catalog.ScriptCache.Holder;
+import dev.clockwise.router.internal.script.ScriptCache.Holder;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.internal.resp.RequestReader;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,7 @@ class ScriptCacheTest {
 
     private Script addNew(Holder holder, boolean loaded) {
         String body = "return " + ++lastId + " ".repeat(BODY_BYTES);
-        return Objects.requireNonNull(holder.add(Unpooled.wrappedBuffer(RespConversions.toArgument(body)), loaded));
+        return holder.add(new Script(RespConversions.toArgument(body)), loaded);
     }
 
     private static @Nullable Script find(String argument, Function<Request, @Nullable Script> lookup) {
@@ -79,7 +77,7 @@ class ScriptCacheTest {
         List<Holder> pool = IntStream.range(0, 200).mapToObj(i -> connect()).toList();
 
         for (int i = 0; i < 40_000; i++) {
-            pool.get(i % pool.size()).add(Unpooled.wrappedBuffer(RespConversions.toArgument("return " + i)), false);
+            pool.get(i % pool.size()).add(new Script(RespConversions.toArgument("return " + i)), false);
         }
 
         assertThat(unused).allMatch(this::has);
@@ -134,8 +132,8 @@ class ScriptCacheTest {
         Holder holder = connect();
         Script script = addNew(holder, false);
 
-        assertThat(holder.add(Unpooled.wrappedBuffer(new byte[ScriptCache.MAX_RELEASED_BYTES]), true))
-                .isNull();
+        assertThat(has(holder.add(new Script(new byte[ScriptCache.MAX_RELEASED_BYTES]), true)))
+                .isFalse();
         assertThat(has(script)).isTrue();
     }
 }

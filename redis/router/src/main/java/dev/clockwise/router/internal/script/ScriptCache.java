@@ -1,23 +1,20 @@
-package dev.clockwise.router.internal.catalog;
+package dev.clockwise.router.internal.script;
 
-import dev.clockwise.router.internal.fence.Sha1;
 import dev.clockwise.wire.internal.resp.Request;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +38,7 @@ public final class ScriptCache {
     private static final class Entry {
         final byte[] body;
         final byte[] sha;
-        volatile Script script;
+        final Script script;
 
         /** Whether a client has loaded the script or referred to it by its SHA. */
         volatile boolean reused;
@@ -71,42 +68,30 @@ public final class ScriptCache {
     private final Set<Entry> releasedReused = new LinkedHashSet<>();
     private long heldBytes;
     private long releasedBytes;
-    private long lastVersion;
 
     /** Returns the holder for a new connection, which has an id that is unique within the router. */
     public Holder newHolder(long id) {
         return new Holder(id);
     }
 
-    /** Forgets all scripts, and returns an action that restores them. */
-    public synchronized Runnable clear() {
-        List<Entry> forgotten = List.copyOf(entries.values());
-        Map<Holder, Entry[]> formerlyHeld = new LinkedHashMap<>();
-        holders.forEach(holder -> formerlyHeld.put(holder, holder.held));
+    /** Forgets all scripts. */
+    public synchronized void clear() {
         List.copyOf(holders).forEach(Holder::releaseAll);
         entries.clear();
         releasedOneOffs.clear();
         releasedReused.clear();
         releasedBytes = 0;
-        return () -> restore(forgotten, formerlyHeld);
     }
 
-    private synchronized void restore(List<Entry> forgotten, Map<Holder, Entry[]> formerlyHeld) {
-        for (Entry entry : forgotten) {
-            if (entries.putIfAbsent(entry.script.sha(), entry) == null) {
-                addToReleased(entry);
-            }
-        }
-        formerlyHeld.forEach((holder, held) -> Arrays.stream(held)
-                .filter(entry -> !holder.closed)
-                .map(entry -> entries.get(entry.script.sha()))
-                .filter(Objects::nonNull)
-                .forEach(holder::hold));
-        enforceLimits();
+    /** Passes each script that a server has compiled, and whether a client has loaded it or referred to it by its SHA. */
+    void forEachAccepted(BiConsumer<Script, Boolean> action) {
+        entries.values().stream()
+                .filter(entry -> entry.script.isAccepted())
+                .forEach(entry -> action.accept(entry.script, entry.reused));
     }
 
     /** Returns the bodies of the scripts that were most recently sent with SCRIPT LOAD. */
-    synchronized List<byte[]> loadedBodies(int maxCount) {
+    public synchronized List<byte[]> loadedBodies(int maxCount) {
         return entries.values().stream()
                 .filter(entry -> entry.loaded)
                 .sorted(Comparator.comparingLong(entry -> -entry.script.version()))
@@ -150,9 +135,6 @@ public final class ScriptCache {
         private volatile Entry[] held = NO_ENTRIES;
 
         private long bytes;
-        private volatile boolean closed;
-
-        /** Stays true after {@link #clear}, because the scripts may be restored. */
         private volatile boolean hasHeld;
 
         private Holder(long id) {
@@ -202,20 +184,18 @@ public final class ScriptCache {
         }
 
         /**
-         * Adds and holds a script. Returns null if it is too large.
+         * Adds and holds a script, unless it is too large. Returns the cache's instance of it.
          *
          * @param loaded whether the client sent it with SCRIPT LOAD rather than EVAL
          */
-        public @Nullable Script add(ByteBuf text, boolean loaded) {
-            if (text.readableBytes() + ENTRY_OVERHEAD_BYTES > MAX_RELEASED_BYTES) {
-                return null;
+        public Script add(Script script, boolean loaded) {
+            if (script.body().length + ENTRY_OVERHEAD_BYTES > MAX_RELEASED_BYTES) {
+                return script;
             }
-            byte[] body = ByteBufUtil.getBytes(text);
-            String sha = Sha1.hex(body);
             synchronized (ScriptCache.this) {
-                Entry entry = entries.computeIfAbsent(sha, absent -> new Entry(new Script(sha, body, ++lastVersion)));
+                Entry entry = entries.computeIfAbsent(script.sha(), absent -> new Entry(script));
                 if (loaded) {
-                    entry.script = new Script(sha, entry.body, ++lastVersion);
+                    entry.script.requireReload();
                     entry.loaded = true;
                     entry.reused = true;
                 }
@@ -241,7 +221,6 @@ public final class ScriptCache {
 
         /** Releases all scripts, after the connection has closed. */
         public void close() {
-            closed = true;
             if (hasHeld) {
                 synchronized (ScriptCache.this) {
                     releaseAll();

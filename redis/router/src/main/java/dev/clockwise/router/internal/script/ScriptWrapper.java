@@ -1,0 +1,146 @@
+package dev.clockwise.router.internal.script;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.clockwise.router.internal.fence.Sha1;
+import dev.clockwise.wire.internal.command.CommandKind;
+import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTable;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The wrapped form of a client's Lua script, which checks each call of the script and returns a {@link ScriptReport}.
+ * Line numbers are preserved. The Lua side is in {@code wrapper.lua}. The text does not depend on the topology, because
+ * each call passes its settings as a further {@linkplain #argument argument}. Thread-safe.
+ */
+public final class ScriptWrapper {
+    private static final String SUFFIX = LuaSource.load(ScriptWrapper.class, "wrapper.lua");
+    private static final String RUN_ONCE = LuaSource.load(ScriptWrapper.class, "run-once.lua");
+
+    private static final Pattern SHEBANG = Pattern.compile("#![^\n]*(?=\n)");
+
+    /** Matches Lua comments, strings and identifiers. One that is not terminated reaches to the end of the text. */
+    private static final Pattern LUA_TOKEN = Pattern.compile(
+            "(?:--)?\\[(=*+)\\[.*?(?:\\]\\1\\]|\\z)|--[^\r\n]*+|\"(?:[^\"\\\\]++|\\\\.)*+\"?|'(?:[^'\\\\]++|\\\\.)*+'?|\\w++",
+            Pattern.DOTALL);
+
+    private static final Pattern QUOTED_WORD = Pattern.compile("[\"']\\w{3,24}[\"']");
+    private static final Pattern LINE_END = Pattern.compile("\r\n|\n\r|[\r\n]");
+
+    /** Whether the wrapper reports the undeclared keys that a script writes. */
+    public enum Replication {
+        OFF('-'),
+        ON('0'),
+        /** Like {@link #ON}, but a first write that needs memory is refused. */
+        REPLICA_IS_FULL('1');
+
+        private final char code;
+
+        Replication(char code) {
+            this.code = code;
+        }
+    }
+
+    private final String shebang;
+
+    /** The text between the shebang and {@link #SUFFIX}. */
+    private final String head;
+
+    private volatile byte @Nullable [] textSha;
+
+    ScriptWrapper(byte[] body, String sha) {
+        String text = new String(body, ISO_8859_1);
+        Matcher firstLine = SHEBANG.matcher(text);
+        shebang = firstLine.lookingAt() ? firstLine.group() : "";
+        int copied = shebang.isEmpty() ? 0 : shebang.length() + 1;
+        int line = shebang.isEmpty() ? 1 : 2;
+        StringBuilder out = new StringBuilder(shebang.isEmpty() ? "" : "\n")
+                .append("local __G, __line, redis, server, _G, loadstring = _G local function __script(...) ");
+        Set<String> quotedWords = new TreeSet<>();
+        boolean indirect = false;
+        for (Matcher tokens = LUA_TOKEN.matcher(text).region(copied, text.length()); tokens.find(); ) {
+            String token = tokens.group();
+            if (token.equals("return")) {
+                String before = text.substring(copied, tokens.start());
+                line += countLineEnds(before);
+                out.append(before).append(" __line=").append(line).append(' ');
+                copied = tokens.start();
+            } else if (QUOTED_WORD.matcher(token).matches()) {
+                quotedWords.add(token.substring(1, token.length() - 1));
+            }
+            indirect |= token.equals("_G") || token.equals("loadstring");
+        }
+        line += countLineEnds(text.substring(copied));
+        head = out.append(text, copied, text.length())
+                .append(" \nend local __sha, __lines, __indirect = '" + sha + "', " + line + ", " + indirect)
+                .append(" local function __kind(n) return " + matchSingleKeyCommands(quotedWords, true) + " and 1 or "
+                        + matchSingleKeyCommands(quotedWords, false) + " and 2 end\n")
+                .toString();
+    }
+
+    private static int countLineEnds(String text) {
+        return (int) LINE_END.matcher(text).results().count();
+    }
+
+    /** Returns a Lua condition on {@code n}. Comparing interned strings is much faster than building a table per call. */
+    private static String matchSingleKeyCommands(Set<String> words, boolean reads) {
+        StringBuilder condition = new StringBuilder("(false");
+        for (String word : words) {
+            CommandSpec spec = CommandTable.redis7().find(word.toLowerCase(Locale.ROOT));
+            if (spec != null && spec.singleKeyIndex() == 1 && (spec.kind() == CommandKind.READ) == reads) {
+                condition.append(" or n=='").append(word).append('\'');
+            }
+        }
+        return condition.append(')').toString();
+    }
+
+    /** Returns the text for EVAL. */
+    public byte[] text() {
+        return (shebang + head + SUFFIX).getBytes(ISO_8859_1);
+    }
+
+    /** Returns the SHA of the {@link #text}. */
+    public byte[] textSha() {
+        byte[] sha = textSha;
+        if (sha == null) {
+            sha = Sha1.hex(text()).getBytes(ISO_8859_1);
+            textSha = sha;
+        }
+        return sha;
+    }
+
+    /**
+     * Returns the text for SCRIPT LOAD. It has a SHA of its own, because Redis 7.4 and newer evict a script that they first
+     * received with EVAL, even after it was loaded.
+     */
+    public byte[] copy() {
+        return (shebang + head + SUFFIX + "--").getBytes(ISO_8859_1);
+    }
+
+    /** Returns a text for EVAL that many scripts share. It compiles and runs its last argument, {@link #runOnceArgument}. */
+    public byte[] runOnceText() {
+        return (shebang + "\n" + RUN_ONCE).getBytes(ISO_8859_1);
+    }
+
+    public byte[] runOnceArgument() {
+        return (head + SUFFIX).getBytes(ISO_8859_1);
+    }
+
+    /**
+     * Returns the argument that follows the client's: the token of reports, the code for replication, and, unless the
+     * guard is off, {@code e} or {@code r} and the rule. Routers call each other's copies without a guard, so the first two
+     * parts must not change.
+     *
+     * @param rule see {@link dev.clockwise.router.internal.route.GuardRule}
+     */
+    public static byte[] argument(Replication replication, GuardMode mode, byte[] rule) {
+        String guard =
+                mode == GuardMode.OFF ? "" : (mode == GuardMode.ENFORCE ? "e" : "r") + new String(rule, ISO_8859_1);
+        return (ScriptReport.TOKEN + replication.code + guard).getBytes(ISO_8859_1);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.clockwise.router.internal.script;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Remembers since when clients have been calling each script whose body the router lacks. Thread-safe. */
+public final class UnknownScripts {
+    private static final int MAX_SCRIPTS = 2048;
+
+    /** How long an unknown SHA is answered with NOSCRIPT, which makes client libraries send the body. */
+    private static final long NOSCRIPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Map<String, Long> firstCallNanos = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Records a call, and returns whether the router is still waiting for a client to send the body. */
+    public synchronized boolean awaitsBody(String sha, long nowNanos) {
+        firstCallNanos.putIfAbsent(sha, nowNanos);
+        if (firstCallNanos.size() > MAX_SCRIPTS) {
+            firstCallNanos.remove(firstCallNanos.keySet().iterator().next());
+        }
+        return isNew(sha, nowNanos);
+    }
+
+    /** Like {@link #awaitsBody}, but records nothing. */
+    public synchronized boolean isNew(String sha, long nowNanos) {
+        return nowNanos - firstCallNanos.getOrDefault(sha, nowNanos) < NOSCRIPT_NANOS;
+    }
+
+    public synchronized void onBody(Script script) {
+        firstCallNanos.remove(script.sha());
+    }
+}
