@@ -23,9 +23,7 @@ import dev.clockwise.router.internal.script.ScriptWrapper.Replication;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import io.netty.buffer.ByteBuf;
-import java.util.EnumMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,13 +43,14 @@ public final class ScriptGuard {
     private final RoutingTable table;
     private final RouterScripts scripts;
     private final GuardMode mode;
-    private final Map<Replication, byte[]> arguments = new EnumMap<>(Replication.class);
+    private final GuardRule rule;
 
     public ScriptGuard(FleetLoop loop, RoutePlanner planner, RouterScripts scripts, GuardMode listenerMode) {
         this.loop = loop;
         this.planner = planner;
         this.table = planner.table();
         this.scripts = scripts;
+        this.rule = new GuardRule(table.placement());
         if (table.active().size() > 1 && !table.isCluster()) {
             this.mode = listenerMode;
         } else {
@@ -65,11 +64,13 @@ public final class ScriptGuard {
         return mode != GuardMode.OFF || command.undeclaredWrites() != null;
     }
 
-    /** Returns the last argument of a wrapped script. */
-    byte[] argument(Command command) {
-        return arguments.computeIfAbsent(
-                replicationOf(command),
-                replication -> ScriptWrapper.argument(replication, mode, GuardRule.encode(table.placement())));
+    /** Returns the last argument of the wrapped script for a request. */
+    byte[] argument(Command command, ByteBuf request) {
+        Replication replication = replicationOf(command);
+        // Replication must learn of every undeclared key, so it trusts none.
+        byte[] firstKey =
+                mode == GuardMode.OFF || replication != Replication.OFF ? null : ScriptFrames.firstKey(request);
+        return ScriptWrapper.argument(replication, mode, firstKey == null ? rule.encode() : rule.encode(firstKey));
     }
 
     private static Replication replicationOf(Command command) {
@@ -91,7 +92,7 @@ public final class ScriptGuard {
                         spec,
                         request,
                         copySha,
-                        ScriptWrapper.argument(replicationOf(command), GuardMode.OFF, new byte[0]));
+                        ScriptWrapper.argument(replicationOf(command), GuardMode.OFF, rule.encode()));
     }
 
     /** Returns the SHA or the function's name in a request. Hides an invalid one, because it could be a value. */

@@ -56,7 +56,7 @@ public final class ScriptSender {
         byte[] copySha = isCurrent ? load.serverSha() : null;
         if (loaded != null && copySha != null) {
             UnaryOperator<ByteBuf> toCopy =
-                    frame -> ScriptFrames.toEvalSha(spec, frame, copySha, guard.argument(command));
+                    frame -> ScriptFrames.toEvalSha(spec, frame, copySha, guard.argument(command, frame));
             // The wrapper removes the line breaks from errors, so no end marker is needed.
             send(command, connection, new WrappedAttempt(guard, command, script, call, toCopy, loaded), false);
             return;
@@ -83,9 +83,13 @@ public final class ScriptSender {
         }
         ScriptWrapper wrapper = script.wrapper();
         return mayCache
-                ? ScriptFrames.toEval(spec, request, wrapper.text(), guard.argument(command))
+                ? ScriptFrames.toEval(spec, request, wrapper.text(), guard.argument(command, request))
                 : ScriptFrames.toEval(
-                        spec, request, wrapper.runOnceText(), guard.argument(command), wrapper.runOnceArgument());
+                        spec,
+                        request,
+                        wrapper.runOnceText(),
+                        guard.argument(command, request),
+                        wrapper.runOnceArgument());
     }
 
     /** Loads a script's copy if the server has room. The result is the copy's SHA, or null. It never fails. */

@@ -67,7 +67,8 @@ final class TransactionScripts {
         }
         return queued.withFrame(
                 guard.inspects(exec)
-                        ? ScriptFrames.toEvalSha(spec, request, script.wrapper().textSha(), guard.argument(exec))
+                        ? ScriptFrames.toEvalSha(
+                                spec, request, script.wrapper().textSha(), guard.argument(exec, request))
                         : ScriptFrames.toEvalSha(spec, request, RespConversions.toArgument(script.sha())));
     }
 

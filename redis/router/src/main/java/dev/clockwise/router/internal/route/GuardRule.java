@@ -5,40 +5,51 @@ import dev.clockwise.ShardPrefix;
 import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
+import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Encodes which keys stay together under a placement, as the MessagePack values that {@code rule.lua} reads. */
+/**
+ * Encodes which keys stay together under a placement, for the Lua code that guards a script. Two bytes describe the keys that
+ * need no check, for {@code wrapper.lua}. MessagePack values follow, for {@code rule.lua}. Thread-safe.
+ */
 public final class GuardRule {
     private static final int FALSE = 0xc2;
     private static final int TRUE = 0xc3;
     private static final int STRING_16 = 0xda;
     private static final int ARRAY_16 = 0xdc;
 
-    private GuardRule() {}
+    private static final int MAX_TRUSTED_BYTES = 254;
 
-    public static byte[] encode(Placement placement) {
-        PositionHash hash =
-                placement.advanced().hasPositions() ? placement.advanced().keyHash() : PositionHash.NATIVE;
+    private final InternalPlacement placement;
+    private final PositionHash hash;
+    private final boolean followsTags;
+    private final List<byte[]> allPrefixes = new ArrayList<>();
+    private final byte[] encoded;
+
+    public GuardRule(Placement placement) {
+        this.placement = InternalPlacement.of(placement);
+        hash = placement.advanced().hasPositions() ? placement.advanced().keyHash() : PositionHash.NATIVE;
         HashTag tag = hash.tag();
         Sharding sharding = placement.topology().sharding().orElse(null);
-        ByteBuf out = Unpooled.buffer();
+        followsTags = tag != null
+                && sharding != null
+                && sharding.followsTags()
+                && !sharding.allPrefixes().isEmpty();
+        ByteBuf out = Unpooled.buffer().writeZero(2);
         if (tag == null) {
             out.writeByte(FALSE).writeByte(FALSE).writeByte(FALSE);
         } else {
             writeTag(out, tag);
         }
-        boolean followsTags = tag != null
-                && sharding != null
-                && sharding.followsTags()
-                && !sharding.allPrefixes().isEmpty();
         out.writeByte(followsTags ? TRUE : FALSE);
         writeLongestFirst(out, hash.tagPrefixes().stream().map(RespConversions::toArgument));
         if (sharding == null) {
@@ -46,7 +57,44 @@ public final class GuardRule {
         } else {
             writeLongestFirst(out, sharding.allPrefixes().stream().map(ShardPrefix::bytes));
         }
-        return ByteBufUtil.getBytes(out);
+        encoded = ByteBufUtil.getBytes(out);
+    }
+
+    /** Returns the rule without a trusted start, so that every undeclared key is checked. It must not be modified. */
+    public byte[] encode() {
+        return encoded;
+    }
+
+    /**
+     * Returns the rule for a script with this first key. It says how many bytes another key must share with that one to be in
+     * its group, plus one, and which character it must not contain. Most calls then need only one comparison.
+     */
+    public byte[] encode(byte[] firstKey) {
+        int length = 0;
+        for (byte[] prefix : allPrefixes) { // both keys must match the same prefixes
+            int mismatch = Arrays.mismatch(prefix, firstKey);
+            length = Math.max(length, mismatch < 0 ? prefix.length : Math.min(prefix.length, mismatch + 1));
+        }
+        HashTag tag = hash.tag();
+        int tagStart = tag == null ? 0 : tag.start(firstKey, 0, firstKey.length);
+        char forbidden = 0;
+        if (hash.tagPrefixLength(firstKey, 0, firstKey.length) == 0) {
+            boolean isSharded = placement.isSharded(firstKey, 0, firstKey.length);
+            if (tag != null && tagStart > 0 && (isSharded || followsTags)) {
+                length = Math.max(length, tag.end(firstKey, 0, firstKey.length, tagStart) + 1);
+            } else if (isSharded) {
+                return encoded;
+            } else if (tag != null && followsTags) {
+                forbidden = tag.open();
+            }
+        }
+        if (length > Math.min(firstKey.length, MAX_TRUSTED_BYTES)) {
+            return encoded;
+        }
+        byte[] rule = encoded.clone();
+        rule[0] = (byte) (length + 1);
+        rule[1] = (byte) forbidden;
+        return rule;
     }
 
     /** Writes the Lua patterns for a tag and for one that follows an empty tag, and whether a tag ends with its line. */
@@ -69,9 +117,10 @@ public final class GuardRule {
         return (Character.isLetterOrDigit(delimiter) ? "" : "%") + delimiter;
     }
 
-    private static void writeLongestFirst(ByteBuf out, Stream<byte[]> prefixes) {
+    private void writeLongestFirst(ByteBuf out, Stream<byte[]> prefixes) {
         List<byte[]> sorted = prefixes.sorted(Comparator.comparingInt(prefix -> -prefix.length))
                 .toList();
+        allPrefixes.addAll(sorted);
         out.writeByte(ARRAY_16).writeShort(sorted.size());
         sorted.forEach(prefix -> writeString(out, prefix));
     }
@@ -84,6 +133,7 @@ public final class GuardRule {
     static boolean mayChangeInMove(RoutingTable table) {
         return table.active().size() == 1
                 || !Arrays.equals(
-                        encode(table.placement()), encode(table.afterMove().placement()));
+                        new GuardRule(table.placement()).encoded,
+                        new GuardRule(table.afterMove().placement()).encoded);
     }
 }

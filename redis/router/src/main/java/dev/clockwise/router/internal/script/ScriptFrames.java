@@ -5,8 +5,10 @@ import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.internal.resp.ReadBuffers;
 import dev.clockwise.wire.internal.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Rewrites EVAL and EVALSHA requests. The caller keeps the request, and owns the result. */
 public final class ScriptFrames {
@@ -38,6 +40,15 @@ public final class ScriptFrames {
         int header = skipString(request, nextLine(request, request.readerIndex()));
         int length = Math.min(readLength(request, header), MAX_TARGET_BYTES);
         return request.toString(nextLine(request, header), length, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns a copy of a valid request's first key, or null if it has none. */
+    public static byte @Nullable [] firstKey(ByteBuf request) {
+        int count = skipString(request, skipString(request, nextLine(request, request.readerIndex())));
+        int key = skipString(request, count);
+        return request.getByte(nextLine(request, count)) == '0'
+                ? null
+                : ByteBufUtil.getBytes(request, nextLine(request, key), readLength(request, key));
     }
 
     private static ByteBuf rewrite(ByteBuf request, byte[] command, byte[] script, byte[][] extraArguments) {

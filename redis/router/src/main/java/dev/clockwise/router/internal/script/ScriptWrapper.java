@@ -6,9 +6,13 @@ import dev.clockwise.router.internal.fence.Sha1;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
+import dev.clockwise.wire.internal.command.RoutingMode;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptWrapper {
     private static final String SUFFIX = LuaSource.load(ScriptWrapper.class, "wrapper.lua");
+    private static final byte[] TOKEN = ScriptReport.TOKEN.getBytes(ISO_8859_1);
     private static final String RUN_ONCE = LuaSource.load(ScriptWrapper.class, "run-once.lua");
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("__[A-Z]{3}[A-Z_]*");
+    private static final Set<String> INDIRECT_NAMES = Set.of("server", "_G", "loadstring");
     private static final Pattern SHEBANG = Pattern.compile("#![^\n]*(?=\n)");
 
     /** Matches Lua comments, strings and identifiers. One that is not terminated reaches to the end of the text. */
@@ -51,6 +58,9 @@ public final class ScriptWrapper {
     /** The text between the shebang and {@link #SUFFIX}. */
     private final String head;
 
+    /** The replacement for each of the {@link #PLACEHOLDER}s. The suffix is much larger than most scripts, so it is not kept. */
+    private final Map<String, String> values;
+
     private volatile byte @Nullable [] textSha;
 
     ScriptWrapper(byte[] body, String sha) {
@@ -73,27 +83,43 @@ public final class ScriptWrapper {
             } else if (QUOTED_WORD.matcher(token).matches()) {
                 quotedWords.add(token.substring(1, token.length() - 1));
             }
-            indirect |= token.equals("_G") || token.equals("loadstring");
+            indirect |= INDIRECT_NAMES.contains(token);
         }
         line += countLineEnds(text.substring(copied));
-        head = out.append(text, copied, text.length())
-                .append(" \nend local __sha, __lines, __indirect = '" + sha + "', " + line + ", " + indirect)
-                .append(" local function __kind(n) return " + matchSingleKeyCommands(quotedWords, true) + " and 1 or "
-                        + matchSingleKeyCommands(quotedWords, false) + " and 2 end\n")
-                .toString();
+        head = out.append(text, copied, text.length()).append(" \nend ").toString();
+        values = Map.of(
+                "__SHA", sha,
+                "__LINES", Integer.toString(line),
+                "__INDIRECT", Boolean.toString(indirect),
+                "__READS",
+                        matchCommands(
+                                quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() == CommandKind.READ),
+                "__WRITES",
+                        matchCommands(
+                                quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() != CommandKind.READ),
+                "__HAS_ONLY_KEYS", matchCommands(quotedWords, ScriptWrapper::hasOnlyKeys));
+    }
+
+    private static boolean hasOnlyKeys(CommandSpec spec) {
+        return (spec.routingMode() == RoutingMode.SPLIT && spec.keyStep() == 1)
+                || spec.name().equals("rpoplpush");
+    }
+
+    private String wrapped() {
+        return head + PLACEHOLDER.matcher(SUFFIX).replaceAll(word -> values.get(word.group()));
     }
 
     private static int countLineEnds(String text) {
         return (int) LINE_END.matcher(text).results().count();
     }
 
-    /** Returns a Lua condition on {@code n}. Comparing interned strings is much faster than building a table per call. */
-    private static String matchSingleKeyCommands(Set<String> words, boolean reads) {
+    /** Returns a Lua condition on {@code name}. Comparing interned strings is much faster than building a table per call. */
+    private static String matchCommands(Set<String> words, Predicate<CommandSpec> filter) {
         StringBuilder condition = new StringBuilder("(false");
         for (String word : words) {
             CommandSpec spec = CommandTable.redis7().find(word.toLowerCase(Locale.ROOT));
-            if (spec != null && spec.singleKeyIndex() == 1 && (spec.kind() == CommandKind.READ) == reads) {
-                condition.append(" or n=='").append(word).append('\'');
+            if (spec != null && filter.test(spec)) {
+                condition.append(" or name=='").append(word).append('\'');
             }
         }
         return condition.append(')').toString();
@@ -101,7 +127,7 @@ public final class ScriptWrapper {
 
     /** Returns the text for EVAL. */
     public byte[] text() {
-        return (shebang + head + SUFFIX).getBytes(ISO_8859_1);
+        return (shebang + wrapped()).getBytes(ISO_8859_1);
     }
 
     /** Returns the SHA of the {@link #text}. */
@@ -119,7 +145,7 @@ public final class ScriptWrapper {
      * received with EVAL, even after it was loaded.
      */
     public byte[] copy() {
-        return (shebang + head + SUFFIX + "--").getBytes(ISO_8859_1);
+        return (shebang + wrapped() + "--").getBytes(ISO_8859_1);
     }
 
     /** Returns a text for EVAL that many scripts share. It compiles and runs its last argument, {@link #runOnceArgument}. */
@@ -128,7 +154,7 @@ public final class ScriptWrapper {
     }
 
     public byte[] runOnceArgument() {
-        return (head + SUFFIX).getBytes(ISO_8859_1);
+        return wrapped().getBytes(ISO_8859_1);
     }
 
     /**
@@ -139,8 +165,13 @@ public final class ScriptWrapper {
      * @param rule see {@link dev.clockwise.router.internal.route.GuardRule}
      */
     public static byte[] argument(Replication replication, GuardMode mode, byte[] rule) {
-        String guard =
-                mode == GuardMode.OFF ? "" : (mode == GuardMode.ENFORCE ? "e" : "r") + new String(rule, ISO_8859_1);
-        return (ScriptReport.TOKEN + replication.code + guard).getBytes(ISO_8859_1);
+        int length = TOKEN.length;
+        byte[] argument = Arrays.copyOf(TOKEN, length + (mode == GuardMode.OFF ? 1 : 2 + rule.length));
+        argument[length] = (byte) replication.code;
+        if (mode != GuardMode.OFF) {
+            argument[length + 1] = (byte) (mode == GuardMode.ENFORCE ? 'e' : 'r');
+            System.arraycopy(rule, 0, argument, length + 2, rule.length);
+        }
+        return argument;
     }
 }

@@ -1,43 +1,49 @@
 -- Runs a client's script, which ScriptWrapper has turned into the function __script, and checks each of its calls. What
 -- the router must know is added to the reply or error as a report. ScriptWrapper describes the last ARGV and the report.
 --
--- These locals precede this file:
---   redis, server, _G, loadstring  what the script sees under these names; __G is the real _G
---   __sha, __lines, __line         the client's SHA, its number of lines, and the line of the latest return statement
---   __kind(name)                   for the commands in the script's text that have one key: 1 for a read, 2 for a write
---   __indirect                     whether the script's text has _G or loadstring
+-- The locals redis, server, _G and loadstring precede this file, and are what the script sees under these names. __G is
+-- the real _G, and __line is the line of the latest return statement. ScriptWrapper replaces these words:
+--   __SHA, __LINES       the client's SHA, and its number of lines
+--   __INDIRECT           whether the script's text has server, _G or loadstring
+--   __READS, __WRITES    whether name is a command in that text that has one key, and reads or writes it
+--   __HAS_ONLY_KEYS      whether name is a command in that text whose arguments are all keys
 --
--- Lua creates a function each time that its definition runs, so most are defined on the first call that needs them.
--- The script can replace the environment of this function, so the builtins that handle its result are read first.
-local native, type, rawget, tostring, error = __G.redis, type, rawget, tostring, error
-local argument = table.remove(ARGV)
-local replication, guard = argument:byte(33, 34)
-local REPLICA_IS_FULL, UNREPLICATED, ENFORCE = 49, 45, 101
-local report, line
-local api = native
+-- Each function, and each local that a function uses, is allocated with every run. Most are therefore in check.lua.
+local native, argument = __G.redis, table.remove(ARGV)
+local replication, guard, startLength, tagOpen = argument:byte(33, 36)
+local report
+local UNREPLICATED, REPLICA_IS_FULL = 45, 49
+redis = native
 
 if guard or replication ~= UNREPLICATED then
-  -- Most calls use the first declared key, and need no check. No key equals a table.
-  local trustedKey = replication ~= REPLICA_IS_FULL and KEYS[1] or KEYS
-  local check
-  local function firstCheck(...)
+  -- The first declared key needs no check. Nor does a key that has the trusted start, unless it contains tagOpen.
+  local trustedKey = replication ~= REPLICA_IS_FULL and KEYS[1]
+  local trustedStart = trustedKey and guard and startLength > 0 and trustedKey:sub(1, startLength - 1)
+  tagOpen = trustedStart and tagOpen > 0 and string.char(tagOpen)
+  local nativeCall, find, check = native.call, string.find, nil
+  check = function(...)
     -- @include wrapper/check.lua
     return check(...)
   end
-  check = firstCheck
-  local nativeCall = native.call
-  api = setmetatable({
+  redis = {
+    __index = native,
     call = function(...)
       local name, key = ...
-      local kind = __kind(name)
-      local refusal = not (kind and key == trustedKey) and check(kind, ...)
+      local last = (__READS or __WRITES) and 2 or __HAS_ONLY_KEYS and select('#', ...)
+      for i = 2, last or 0 do
+        if i > 2 then key = select(i, ...) end
+        if not key or key ~= trustedKey
+          and not (trustedStart and find(key, trustedStart, 1, true) == 1 and not (tagOpen and find(key, tagOpen, 1, true))) then
+          last = nil
+          break
+        end
+      end
+      local refusal = not (last and trustedKey) and check(...)
       if refusal then error(rawget(native, 'REDIS_VERSION') and refusal or refusal.err, 0) end
       return nativeCall(...)
     end,
     pcall = function(...)
-      local name, key = ...
-      local kind = __kind(name)
-      local reply = not (kind and key == trustedKey) and check(kind, ...) or native.pcall(...)
+      local reply = check(...) or native.pcall(...)
       if type(reply) == 'table' and reply.err then
         -- Redis 6.2 names the calling line in some errors.
         local caller = select(2, pcall(error, '', 3)):match('^user_script:(%d+)') or __line or 1
@@ -45,11 +51,12 @@ if guard or replication ~= UNREPLICATED then
       end
       return reply
     end
-  }, {__index = native})
+  }
+  setmetatable(redis, redis)
 end
 
-redis, server = api, rawget(__G, 'server') and api
-if __indirect then
+if __INDIRECT then
+  server = rawget(__G, 'server') and redis
   loadstring = function(code, name)
     local compiled, problem = __G.loadstring(code, name)
     if not compiled then return nil, problem end
@@ -59,27 +66,30 @@ if __indirect then
   _G = setmetatable({redis = redis, server = server, loadstring = loadstring}, {__index = __G, __newindex = __G})
 end
 
-local concat = table.concat
-local ok, result = xpcall(__script, function(problem)
+local function locateError(problem)
   local inWrapper = false
   for level = 3, 8 do
     local at = tonumber(select(2, pcall(error, '', level)):match('^user_script:(%d+)'))
-    -- A tail call leaves no stack frame, so use the line of the last return statement.
-    if inWrapper or (at and at <= __lines) then
-      line = at and at <= __lines and at or __line
+    -- A tail call leaves no stack frame, so keep the line of the last return statement.
+    if inWrapper or (at and at <= __LINES) then
+      __line = at and at <= __LINES and at or __line
       break
     end
     inWrapper = at ~= nil
   end
   return problem
-end)
+end
+
+-- The script can replace the environment of this function, so the builtins that handle its result are read first.
+local type, rawget, tostring, error, table = type, rawget, tostring, error, table
+local ok, result = xpcall(__script, locateError)
 
 -- A returned error gets a report too, which tells it apart from the server's NOSCRIPT.
 local isTable = type(result) == 'table'
 local message = isTable and rawget(result, 'err')
 if ok and not report and not message then return result end
-local note = argument:sub(1, 32) .. __sha .. ':' .. __lines .. ':' .. tostring(line or __line or 1)
-  .. (report and concat(report) or '') .. ';'
+local note = argument:sub(1, 32) .. '__SHA:__LINES:' .. tostring(__line or 1)
+  .. (report and table.concat(report) or '') .. ';'
 if report and report.refused then return {note, 0} end
 if ok then
   -- An array ends at nil. False is a null reply, unless the script has chosen RESP3.

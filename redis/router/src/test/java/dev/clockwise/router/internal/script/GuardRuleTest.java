@@ -20,6 +20,7 @@ import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.internal.text.Formatting;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -77,11 +78,20 @@ class GuardRuleTest {
             TestClient client, Placement placement, GuardMode mode, String command, String declared, String argument)
             throws IOException {
         Script script = new Script(bytes("redis.call('" + command + "', ARGV[1])"));
-        byte[] rule = ScriptWrapper.argument(ScriptWrapper.Replication.OFF, mode, GuardRule.encode(placement));
-        byte[] reply =
-                client.call(bytes("EVAL"), script.wrapper().text(), bytes("1"), bytes(declared), bytes(argument), rule);
-        assertThat(new String(reply, ISO_8859_1)).doesNotStartWith("-");
-        return ScriptReport.parse(Unpooled.wrappedBuffer(reply), script.sha()).violations();
+        GuardRule rule = new GuardRule(placement);
+        List<List<ScriptViolation>> results = new ArrayList<>();
+        for (byte[] encoded : List.of(rule.encode(), rule.encode(bytes(declared)))) {
+            byte[] last = ScriptWrapper.argument(ScriptWrapper.Replication.OFF, mode, encoded);
+            byte[] reply = client.call(
+                    bytes("EVAL"), script.wrapper().text(), bytes("1"), bytes(declared), bytes(argument), last);
+            assertThat(new String(reply, ISO_8859_1)).doesNotStartWith("-");
+            results.add(ScriptReport.parse(Unpooled.wrappedBuffer(reply), script.sha())
+                    .violations());
+        }
+        assertThat(results.get(1))
+                .as("with a trusted start: %s %s", Formatting.escape(declared), Formatting.escape(argument))
+                .hasSameSizeAs(results.get(0));
+        return results.get(0);
     }
 
     private static byte[] bytes(String text) {

@@ -1,6 +1,8 @@
--- Defines check(kind, name, ...), which runs before a call. It returns an error reply if the call must not be made, and
+-- Defines check(name, ...), which runs before a call. It returns an error reply if the call must not be made, and
 -- raises an error once the guard has refused one.
-local find, match = string.find, string.match
+local match = string.match
+local replication, guard = argument:byte(33, 34)
+local UNREPLICATED, REPLICA_IS_FULL, ENFORCE = 45, 49, 101
 local declared, written, violations, hasWritten = {}, {}, {}, false
 for i = 1, #KEYS do declared[KEYS[i]] = true end
 
@@ -20,7 +22,7 @@ local function violate(cause, marker, command, key)
     addToReport(marker .. escape(command) .. '/' .. escape(key) .. '/' .. escape(KEYS[1] or ''))
   end
   if guard == ENFORCE then
-    report.refused, trustedKey = true, KEYS
+    report.refused, trustedKey = true, nil
     error('CROSSNODE', 0)
   end
 end
@@ -47,7 +49,7 @@ local function useKeys(...)
   -- @include wrapper/keys.lua
 end
 
-check = function(kind, name, ...)
+check = function(name, ...)
   if report and report.refused then error('CROSSNODE', 0) end
   if type(name) ~= 'string' then return end
   -- As on a full server, only a script's first write is refused, so that no script stops halfway.
@@ -55,10 +57,11 @@ check = function(kind, name, ...)
   if replication == REPLICA_IS_FULL and not hasWritten and find(GROWING, ' ' .. name:lower() .. ' ', 1, true) then
     return {err = "OOM command not allowed when used memory > 'maxmemory' at a replica."}
   end
-  if not kind then
-    hasWritten = useKeys(name, ...) or hasWritten
+  local writes = __WRITES
+  if writes or __READS then
+    useKey(name, (...), writes)
   else
-    hasWritten = hasWritten or kind == 2
-    if not declared[(...) or 0] then useKey(name, (...), kind == 2) end
+    writes = useKeys(name, ...)
   end
+  hasWritten = hasWritten or writes
 end

@@ -1,6 +1,6 @@
 -- Defines checkKey and checkPattern. The rule is that of InternalPlacement.affinity, and GuardRule encodes its settings.
 local tagPattern, emptyTagPattern, tagEndsWithLine, followsTags, tagPrefixes, shardPrefixes =
-  cmsgpack.unpack(argument:sub(35))
+  cmsgpack.unpack(argument:sub(37))
 
 local function tagOf(key)
   if tagEndsWithLine then key = key:gsub('\194\133', '\n'):gsub('\226\128[\168\169]', '\n') end
