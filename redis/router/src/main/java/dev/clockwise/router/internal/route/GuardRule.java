@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -110,7 +111,10 @@ public final class GuardRule {
     }
 
     private static void writePattern(ByteBuf out, String format, HashTag tag) {
-        writeString(out, RespConversions.toArgument(format.formatted(escape(tag.open()), escape(tag.close()))));
+        writeString(
+                out,
+                RespConversions.toArgument(
+                        String.format(Locale.ROOT, format, escape(tag.open()), escape(tag.close()))));
     }
 
     private static String escape(char delimiter) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Seeded properties of the rule in {@code rule.lua}, with the placement in Java as the reference. */
+@Tag("long")
 @Tag("every-redis")
 class GuardRuleTest {
     private static final int PLACEMENTS = 200;

@@ -57,12 +57,12 @@ class CommandsMarkdownTest {
             | `TRYAGAIN` | A move held the command too long, or the router's topology is or may be outdated. | No | After a delay |
             | `OUTCOMEUNKNOWN` | The connection was lost or timed out after the command was sent. After a lost connection, the router first retries a read once. | Unknown | Only if idempotent: `SET`, but not `INCR` |
             | `TOOLARGE` | The reply exceeds a [size limit](limits.md#large-replies). | Yes | Read in smaller parts |
-            | `CROSSNODE` | The keys are not guaranteed to be on one node. | No | With a common hash tag or unsharded keys; see [Frameworks](frameworks.md) |
+            | `CROSSNODE` | The keys are not guaranteed to be on one node. | No. A [script](scripts.md#the-guard) keeps the writes that it made before the refused call. | With a common hash tag or unsharded keys; see [Frameworks](frameworks.md) |
             | `NOREPLICAS` | Fewer copies are in sync than the write quorum. | No | When the nodes are back |
             | `KEYTOOLARGE` | The key exceeds the [replication size limit](replication.md#large-keys). | No | With a smaller value |
             | `OOM` | The primary or a [replica is full](replication.md#full-servers). | No | After freeing memory |
             | `BUSY` | The node is running a script. | No | When the script has finished |
-            | `NOSCRIPT` | The node lacks the script, and the router [could not supply it](router.md#scripts). | No | With the script's body |
+            | `NOSCRIPT` | The node lacks the script, and the router [could not supply it](scripts.md#where-scripts-are-kept). | No | With the script's body |
             | `EXECABORT` | A queued command was rejected, or the keys are no longer on one node. | No | Yes |
             | `NOAUTH`, `WRONGPASS` | The client is not authenticated to the router. | No | After authenticating |
             | `NOPERM` | The user may not run [`SLOWLOG`](configuration.md#slow-log), or the command is in `deny`. | No | With permission |
