@@ -299,6 +299,19 @@ class ScriptAvailabilityTest {
                 .isEqualTo("*2\r\n:0\r\n:0\r\n");
         assertThat(pipeline(client, "EVAL return(2) 1 x", "SCRIPT EXISTS " + sha("return(2)")))
                 .containsExactly(":2", "*1 :1");
+
+        pipeline(
+                client,
+                "MULTI",
+                "SCRIPT LOAD return((",
+                "SCRIPT LOAD return(3)",
+                "EXEC",
+                "MULTI",
+                "EVAL return(4) 0",
+                "DISCARD");
+        assertThat(pipeline(
+                        client, "SCRIPT EXISTS " + sha("return((") + " " + sha("return(3)") + " " + sha("return(4)")))
+                .containsExactly("*3 :0 :1 :0");
     }
 
     @ParameterizedTest
@@ -420,6 +433,21 @@ class ScriptAvailabilityTest {
         assertThat(client.call("SCRIPT EXISTS " + SHA)).isEqualTo("*1\r\n:0\r\n");
         router.awaitReply("EVALSHA " + SHA + " 1 k", ":");
         assertRunsInOrder(client, "k");
+    }
+
+    @Test
+    void callsOfAScriptThatOnlyTheServerHasStopLookingForIt() throws Exception {
+        TestClient client = fleet.newRouter(fleet.startNodes(1))
+                .scriptGuard(GuardMode.OFF, MultiKeyRule.SAME_TAG)
+                .start()
+                .openClient();
+        fleet.callNode("a", "SCRIPT LOAD " + INCR);
+
+        until(() -> {
+            fleet.callNode("a", "CONFIG RESETSTAT");
+            assertRunsInOrder(client, "k");
+            return !fleet.callNode("a", "INFO commandstats").contains("hkeys");
+        });
     }
 
     @Test

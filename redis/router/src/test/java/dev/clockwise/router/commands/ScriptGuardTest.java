@@ -114,6 +114,8 @@ class ScriptGuardTest {
                 "redis.pcall('SET', 'sess:x', 1) return 1",
                 "pcall(redis.call, 'SET', 'sess:x', 1) return 1",
                 "coroutine.resume(coroutine.create(function() redis.call('SET', 'sess:x', 1) end)) return 1",
+                "KEYS[1] = 'sess:x' return redis.call('SET', KEYS[1], 1)",
+                "table.insert(KEYS, 'sess:x') return redis.call('MGET', unpack(KEYS))",
                 "pcall(redis.call, 'GET', 'sess:x') error('mine')"
             })
     void aCallThatDependsOnOtherNodesIsRefused(String script) throws IOException {
@@ -173,6 +175,18 @@ class ScriptGuardTest {
         assertThat(run(partialRouter, script, "sess:{u}:")).containsExactly(bulk("2one"));
         assertThat(run(partialRouter, script, "bull:q:")).containsExactly(bulk("2one"));
         assertThat(run(partialRouter, script)).containsExactly(bulk("2one"));
+    }
+
+    @Test
+    void aScriptMayChangeItsKeysTable() throws IOException {
+        String script =
+                "local last = table.remove(KEYS) table.remove(KEYS) return redis.pcall('EXISTS', last, '{absent}built')";
+        assertThat(run(router, script, "absent")).containsExactly(":0\r\n");
+        assertThat(run(router, script, "absent", "{absent}too")).containsExactly(":0\r\n");
+        assertThat(run(partialRouter, "return redis.call('MGET', table.remove(KEYS), 'plain')", "sess:1"))
+                .singleElement()
+                .asString()
+                .startsWith("-CROSSNODE");
     }
 
     @ParameterizedTest

@@ -59,6 +59,10 @@ public final class ScriptGuard {
         }
     }
 
+    RouterScripts scripts() {
+        return scripts;
+    }
+
     /** Returns whether the wrapper has anything to do for a command. */
     boolean inspects(Command command) {
         return mode != GuardMode.OFF || command.undeclaredWrites() != null;

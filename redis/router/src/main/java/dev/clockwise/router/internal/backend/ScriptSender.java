@@ -53,7 +53,7 @@ public final class ScriptSender {
         LoadedScripts loaded = connection.loadedScripts();
         LoadedScripts.Load load = loaded == null ? null : loaded.find(script.sha());
         boolean isCurrent = load != null && load.version() >= script.version();
-        byte[] copySha = isCurrent ? load.serverSha() : null;
+        byte[] copySha = load != null && isCurrent ? load.serverSha() : null;
         if (loaded != null && copySha != null) {
             UnaryOperator<ByteBuf> toCopy =
                     frame -> ScriptFrames.toEvalSha(spec, frame, copySha, guard.argument(command, frame));

@@ -17,9 +17,4 @@ public record TransactionPart(
         Node node,
         @Nullable DedicatedConnection connection,
         List<QueuedCommand> commands,
-        Function<ByteBuf, Call> callFactory) {
-
-    public boolean runsScript() {
-        return commands.stream().anyMatch(queued -> queued.spec().runsScript());
-    }
-}
+        Function<ByteBuf, Call> callFactory) {}

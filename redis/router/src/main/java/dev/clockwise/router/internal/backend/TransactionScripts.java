@@ -39,7 +39,7 @@ final class TransactionScripts {
 
     /** Returns the part in the form in which it is sent. */
     static TransactionPart wrap(ScriptGuard guard, Command exec, TransactionPart part) {
-        if (!part.runsScript()) {
+        if (part.commands().stream().noneMatch(queued -> queued.spec().isScript())) {
             return part;
         }
         TransactionScripts scripts = new TransactionScripts(guard, exec, part);
@@ -121,6 +121,9 @@ final class TransactionScripts {
     private ByteBuf unwrap(QueuedCommand queued, ByteBuf reply) {
         CommandSpec spec = queued.spec();
         Script script = queued.script();
+        if (script != null && !script.isAccepted()) {
+            guard.scripts().onReply(script, reply);
+        }
         if (!spec.runsScript()) {
             return reply;
         } else if (script == null) {

@@ -43,6 +43,9 @@ public final class ScriptCache {
         /** Whether a client has loaded the script or referred to it by its SHA. */
         volatile boolean reused;
 
+        /** When a connection last held the script after it was {@link #reused}; 0 if none has. */
+        long lastUseMillis;
+
         boolean loaded;
         int holderCount;
 
@@ -83,11 +86,13 @@ public final class ScriptCache {
         releasedBytes = 0;
     }
 
-    /** Passes each script that a server has compiled, and whether a client has loaded it or referred to it by its SHA. */
-    void forEachAccepted(BiConsumer<Script, Boolean> action) {
-        entries.values().stream()
-                .filter(entry -> entry.script.isAccepted())
-                .forEach(entry -> action.accept(entry.script, entry.reused));
+    /** Passes each script that a server has compiled, with the time of its last use by SHA, or 0 if there was none. */
+    synchronized void forEachAccepted(long nowMillis, BiConsumer<Script, Long> action) {
+        for (Entry entry : entries.values()) {
+            if (entry.script.isAccepted()) {
+                action.accept(entry.script, entry.reused && entry.holderCount > 0 ? nowMillis : entry.lastUseMillis);
+            }
+        }
     }
 
     /** Returns the bodies of the scripts that were most recently sent with SCRIPT LOAD. */
@@ -271,6 +276,7 @@ public final class ScriptCache {
             System.arraycopy(held, index + 1, fewer, index, fewer.length - index);
             update(fewer, -entry.bytes());
             if (--entry.holderCount == 0) {
+                entry.lastUseMillis = entry.reused ? System.currentTimeMillis() : 0;
                 heldBytes -= entry.bytes();
                 addToReleased(entry);
             }

@@ -41,6 +41,9 @@ public final class ScriptStore implements TableWatcher {
     /** A script that was only sent with EVAL is stored while all scripts together stay within this part of the limits. */
     private static final int ONE_OFF_DIVISOR = 8;
 
+    /** More than the servers keep together, so that only the SHAs which they have dropped can exceed it. */
+    private static final int MAX_REGISTERED_COPIES = 8192;
+
     private static final int MAX_UNGUARDED = 32;
     private static final int UNGUARDED_DAYS = 30;
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -59,7 +62,7 @@ public final class ScriptStore implements TableWatcher {
     private @Nullable CompletableFuture<Void> next;
     private boolean clearRequested;
     private volatile boolean timerSet;
-    private volatile long fullOnDay;
+    private volatile long fullInHour;
 
     /** The fields of the hash at one server. */
     private record Listing(NodeClient client, String key, List<String> fields) {}
@@ -80,7 +83,7 @@ public final class ScriptStore implements TableWatcher {
 
     /** Returns whether scripts in use have reached a limit, so that a new one will not be stored. */
     public boolean isFull() {
-        return fullOnDay == today();
+        return fullInHour == thisHour();
     }
 
     /** Stores the name of a function or script that has run without the guard. */
@@ -143,7 +146,7 @@ public final class ScriptStore implements TableWatcher {
             scripts.clear();
             registeredCopies.clear();
             unguardedDays.clear();
-            fullOnDay = 0;
+            fullInHour = 0;
         }
         RoutingTable table = loop.table();
         if (table.isCluster() || loop.isClosed()) {
@@ -183,9 +186,10 @@ public final class ScriptStore implements TableWatcher {
     private CompletableFuture<Void> read(List<Listing> listings) {
         Map<String, Body> candidates = new HashMap<>(bodies);
         long nowMillis = System.currentTimeMillis();
-        cache.forEachAccepted((script, referenced) -> {
+        cache.forEachAccepted(nowMillis, (script, lastUseMillis) -> {
             scripts.putIfAbsent(script.sha(), script);
-            Body body = new Body(script.sha(), script.body().length, referenced ? today() : 0, nowMillis);
+            Body body = new Body(
+                    script.sha(), script.body().length, TimeUnit.MILLISECONDS.toHours(lastUseMillis), nowMillis);
             candidates.merge(script.sha(), body, Body::merge);
         });
         for (Listing listing : listings) {
@@ -199,6 +203,9 @@ public final class ScriptStore implements TableWatcher {
                 .removeIf(call -> call.getValue() < today() - UNGUARDED_DAYS
                         || bodies.containsKey(call.getKey().replace(COPY_PREFIX, "")));
 
+        if (registeredCopies.size() > MAX_REGISTERED_COPIES) {
+            registeredCopies.clear();
+        }
         Map<String, CompletableFuture<?>> fetches = new HashMap<>();
         for (Listing listing : listings) {
             Body.parseAll(listing.fields())
@@ -224,10 +231,10 @@ public final class ScriptStore implements TableWatcher {
                 .sorted(Body.BY_PRIORITY)
                 .toList()) {
             bytes += body.bytes();
-            int divisor = body.day() == 0 ? ONE_OFF_DIVISOR : 1;
+            int divisor = body.hour() == 0 ? ONE_OFF_DIVISOR : 1;
             if (selected.size() >= MAX_SCRIPTS / divisor || bytes > MAX_BYTES / divisor) {
-                if (body.day() == today() && !isFull()) {
-                    fullOnDay = today();
+                if (body.hour() == thisHour() && !isFull()) {
+                    fullInHour = thisHour();
                     LOG.warn(
                             "clients use more than {} scripts or {} bytes of them, so other routers will not find the newest:"
                                     + " pass values as arguments instead of generating scripts",
@@ -276,6 +283,10 @@ public final class ScriptStore implements TableWatcher {
                 .thenCompose(written -> obsolete.isEmpty()
                         ? CompletableFuture.completedFuture(null)
                         : client.execute("HDEL", listing.key(), obsolete));
+    }
+
+    private static long thisHour() {
+        return TimeUnit.MILLISECONDS.toHours(System.currentTimeMillis());
     }
 
     private static long today() {

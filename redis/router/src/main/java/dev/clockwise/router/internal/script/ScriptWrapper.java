@@ -28,7 +28,6 @@ public final class ScriptWrapper {
     private static final String RUN_ONCE = LuaSource.load(ScriptWrapper.class, "run-once.lua");
 
     private static final Pattern PLACEHOLDER = Pattern.compile("__[A-Z]{3}[A-Z_]*");
-    private static final Set<String> INDIRECT_NAMES = Set.of("server", "_G", "loadstring");
     private static final Pattern SHEBANG = Pattern.compile("#![^\n]*(?=\n)");
 
     /** Matches Lua comments, strings and identifiers. One that is not terminated reaches to the end of the text. */
@@ -73,6 +72,7 @@ public final class ScriptWrapper {
                 .append("local __G, __line, redis, server, _G, loadstring = _G local function __script(...) ");
         Set<String> quotedWords = new TreeSet<>();
         boolean indirect = false;
+        boolean hasServer = false;
         for (Matcher tokens = LUA_TOKEN.matcher(text).region(copied, text.length()); tokens.find(); ) {
             String token = tokens.group();
             if (token.equals("return")) {
@@ -83,21 +83,26 @@ public final class ScriptWrapper {
             } else if (QUOTED_WORD.matcher(token).matches()) {
                 quotedWords.add(token.substring(1, token.length() - 1));
             }
-            indirect |= INDIRECT_NAMES.contains(token);
+            indirect |= token.equals("_G") || token.equals("loadstring");
+            hasServer |= token.equals("server");
         }
         line += countLineEnds(text.substring(copied));
         head = out.append(text, copied, text.length()).append(" \nend ").toString();
         values = Map.of(
-                "__SHA", sha,
-                "__LINES", Integer.toString(line),
-                "__INDIRECT", Boolean.toString(indirect),
+                "__SHA",
+                sha,
+                "__LINES",
+                Integer.toString(line),
+                "__HAS_SERVER",
+                Boolean.toString(hasServer),
+                "__INDIRECT",
+                Boolean.toString(indirect),
                 "__READS",
-                        matchCommands(
-                                quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() == CommandKind.READ),
+                matchCommands(quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() == CommandKind.READ),
                 "__WRITES",
-                        matchCommands(
-                                quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() != CommandKind.READ),
-                "__HAS_ONLY_KEYS", matchCommands(quotedWords, ScriptWrapper::hasOnlyKeys));
+                matchCommands(quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() != CommandKind.READ),
+                "__HAS_ONLY_KEYS",
+                matchCommands(quotedWords, ScriptWrapper::hasOnlyKeys));
     }
 
     private static boolean hasOnlyKeys(CommandSpec spec) {

@@ -29,12 +29,12 @@ public final class StoredFields {
     /**
      * The field of a script's body.
      *
-     * @param day the epoch day on which a client last loaded the script or called it by its SHA; 0 if none has
+     * @param hour the epoch hour in which the script was last in use by its SHA; 0 if it was only sent with EVAL
      * @param sinceMillis when the script was first stored
      */
-    record Body(String sha, int bytes, long day, long sinceMillis) {
+    record Body(String sha, int bytes, long hour, long sinceMillis) {
         /** All routers keep the first scripts in this order. A flood of new scripts does not displace those in use. */
-        static final Comparator<Body> BY_PRIORITY = Comparator.comparingLong((Body body) -> -body.day)
+        static final Comparator<Body> BY_PRIORITY = Comparator.comparingLong((Body body) -> -body.hour)
                 .thenComparingLong(Body::sinceMillis)
                 .thenComparing(Body::sha);
 
@@ -50,11 +50,11 @@ public final class StoredFields {
         }
 
         Body merge(Body other) {
-            return new Body(sha, bytes, Math.max(day, other.day), Math.min(sinceMillis, other.sinceMillis));
+            return new Body(sha, bytes, Math.max(hour, other.hour), Math.min(sinceMillis, other.sinceMillis));
         }
 
         String field() {
-            return "body " + sha + " " + bytes + " " + day + " " + sinceMillis;
+            return "body " + sha + " " + bytes + " " + hour + " " + sinceMillis;
         }
     }
 

@@ -15,16 +15,11 @@ public final class UnknownScripts {
 
     /** Records a call, and returns whether the router is still waiting for a client to send the body. */
     public synchronized boolean awaitsBody(String sha, long nowNanos) {
-        firstCallNanos.putIfAbsent(sha, nowNanos);
+        long since = firstCallNanos.computeIfAbsent(sha, absent -> nowNanos);
         if (firstCallNanos.size() > MAX_SCRIPTS) {
             firstCallNanos.remove(firstCallNanos.keySet().iterator().next());
         }
-        return isNew(sha, nowNanos);
-    }
-
-    /** Like {@link #awaitsBody}, but records nothing. */
-    public synchronized boolean isNew(String sha, long nowNanos) {
-        return nowNanos - firstCallNanos.getOrDefault(sha, nowNanos) < NOSCRIPT_NANOS;
+        return nowNanos - since < NOSCRIPT_NANOS;
     }
 
     public synchronized void onBody(Script script) {

@@ -4,7 +4,8 @@
 -- The locals redis, server, _G and loadstring precede this file, and are what the script sees under these names. __G is
 -- the real _G, and __line is the line of the latest return statement. ScriptWrapper replaces these words:
 --   __SHA, __LINES       the client's SHA, and its number of lines
---   __INDIRECT           whether the script's text has server, _G or loadstring
+--   __HAS_SERVER         whether the script's text has the name server
+--   __INDIRECT           whether it has _G or loadstring
 --   __READS, __WRITES    whether name is a command in that text that has one key, and reads or writes it
 --   __HAS_ONLY_KEYS      whether name is a command in that text whose arguments are all keys
 --
@@ -20,6 +21,13 @@ if guard or replication ~= UNREPLICATED then
   local trustedKey = replication ~= REPLICA_IS_FULL and KEYS[1]
   local trustedStart = trustedKey and guard and startLength > 0 and trustedKey:sub(1, startLength - 1)
   tagOpen = trustedStart and tagOpen > 0 and string.char(tagOpen)
+  -- The script may change KEYS. A single key needs no table.
+  local declaredKeys = KEYS[1]
+  if KEYS[2] then
+    local MAX_UNPACKED = 1000
+    declaredKeys = {unpack(KEYS, 1, math.min(#KEYS, MAX_UNPACKED))}
+    for i = MAX_UNPACKED + 1, #KEYS do declaredKeys[i] = KEYS[i] end
+  end
   local nativeCall, find, check = native.call, string.find, nil
   check = function(...)
     -- @include wrapper/check.lua
@@ -30,6 +38,8 @@ if guard or replication ~= UNREPLICATED then
     call = function(...)
       local name, key = ...
       local last = (__READS or __WRITES) and 2 or __HAS_ONLY_KEYS and select('#', ...)
+      local MAX_SELECTED = 16 -- select copies all arguments
+      if last and last > MAX_SELECTED then last = nil end
       for i = 2, last or 0 do
         if i > 2 then key = select(i, ...) end
         if not key or key ~= trustedKey
@@ -55,15 +65,18 @@ if guard or replication ~= UNREPLICATED then
   setmetatable(redis, redis)
 end
 
+if __HAS_SERVER or __INDIRECT then server = rawget(__G, 'server') and redis end
 if __INDIRECT then
-  server = rawget(__G, 'server') and redis
   loadstring = function(code, name)
     local compiled, problem = __G.loadstring(code, name)
     if not compiled then return nil, problem end
     local source = 'local redis, server, _G, loadstring = ... return function(...) ' .. code .. '\nend'
     return __G.loadstring(source, name or code)(redis, server, _G, loadstring)
   end
-  _G = setmetatable({redis = redis, server = server, loadstring = loadstring}, {__index = __G, __newindex = __G})
+  _G = {}
+  for name, value in pairs(__G) do _G[name] = value end
+  _G._G, _G.redis, _G.server, _G.loadstring = _G, redis, server, loadstring
+  setmetatable(_G, {__index = __G, __newindex = __G})
 end
 
 local function locateError(problem)

@@ -62,6 +62,7 @@ class ReplicatedScriptsTest {
                 "return {#KEYS, #ARGV, ARGV[#ARGV], select('#', ...)}",
                 "return _G.redis.call('INCR', '{s}hash')",
                 "return loadstring('return {redis.call(\\'HGET\\', KEYS[1] .. \\'hash\\', ...)}')('f')",
+                "return type(rawget(_G, 'cjson'))",
                 "return {loadstring('(', '=mine')}",
                 "return redis.error_reply('NOSCRIPT No matching script')",
                 "return redis.status_reply('FINE')",
@@ -153,6 +154,14 @@ class ReplicatedScriptsTest {
             assertThat(replica.ask("MGET", "{e}one", "{e} +%"))
                     .isEqualTo("*2\r\n" + bulk(failure).repeat(2));
         }
+    }
+
+    @Test
+    void aKeyThatTheScriptPutsIntoItsKeysTableIsReplicated() throws IOException {
+        String script = "KEYS[1] = KEYS[1] .. ':n' return redis.call('INCR', KEYS[1])";
+
+        assertThat(router.openClient().ask("EVAL", script, "1", "{changed}")).isEqualTo(":1\r\n");
+        assertThat(callReplica("{changed}", "GET {changed}:n")).isEqualTo(bulk("1"));
     }
 
     @Test

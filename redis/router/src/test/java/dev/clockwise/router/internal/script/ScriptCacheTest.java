@@ -9,7 +9,9 @@ import dev.clockwise.wire.internal.resp.RequestReader;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +116,22 @@ class ScriptCacheTest {
         assertThat(List.of(loaded, called)).allMatch(this::has);
         assertThat(has(oneOff)).isFalse();
         assertThat(cache.loadedBodies(10)).containsExactly(loaded.body());
+    }
+
+    @Test
+    void aScriptIsInUseOnlyWhileAConnectionHoldsIt() {
+        Holder open = connect();
+        Holder closed = connect();
+        List<Script> scripts = List.of(addNew(open, true), addNew(closed, true), addNew(open, false));
+        scripts.forEach(Script::markAccepted);
+        closed.close();
+        long later = System.currentTimeMillis() + 1_000_000;
+
+        Map<Script, Long> lastUse = new HashMap<>();
+        cache.forEachAccepted(later, lastUse::put);
+
+        assertThat(lastUse).containsEntry(scripts.get(0), later).containsEntry(scripts.get(2), 0L);
+        assertThat(lastUse.get(scripts.get(1))).isStrictlyBetween(0L, later);
     }
 
     @Test

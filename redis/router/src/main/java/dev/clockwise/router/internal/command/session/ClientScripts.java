@@ -2,7 +2,6 @@ package dev.clockwise.router.internal.command.session;
 
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.client.ClientSession;
-import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.script.ScriptCache;
@@ -14,13 +13,10 @@ import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one client's script commands to the {@link RouterScripts}. Confined to the client's event loop. */
 public final class ClientScripts {
-    private static final Pattern COMPILE_ERROR = Pattern.compile("-ERR (Error compiling script|[\\w ]+ shebang)");
-
     /** Limits the wait for the {@link ScriptStore}, which may be waiting for a node that hangs. */
     private static final long STORE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -39,7 +35,9 @@ public final class ClientScripts {
     public boolean tryAwaitStore(CommandSpec spec, Request request) {
         boolean isExists =
                 spec.routingMode() == RoutingMode.LOCAL && spec.name().equals("script|exists");
-        if (!isExists && !spec.callsScriptBySha()) {
+        if ((!isExists && !spec.callsScriptBySha())
+                || !session.requests().isLoggedIn()
+                || session.loop().table().isCluster()) {
             return false;
         }
         boolean isMissing = false;
@@ -47,12 +45,11 @@ public final class ClientScripts {
             isMissing = find(request, i) == null
                     && (isExists
                             || scripts.unknown()
-                                    .isNew(shaIn(request, i), session.loop().nanoTime()));
+                                    .awaitsBody(
+                                            shaIn(request, i), session.loop().nanoTime()));
         }
         hasAwaitedStore = isMissing
                 && !hasAwaitedStore
-                && session.requests().isLoggedIn()
-                && !session.loop().table().isCluster()
                 && session.tryAwait(scripts.store().synchronize(), STORE_WAIT_NANOS);
         return hasAwaitedStore;
     }
@@ -111,7 +108,9 @@ public final class ClientScripts {
     private void load(Command command) {
         Script script = add(command.request(), 2, true);
         attach(command, script);
-        if (scripts.store().find(script.sha()) == null && !scripts.store().isFull()) {
+        if (command.routingMode() != RoutingMode.TRANSACTION
+                && scripts.store().find(script.sha()) == null
+                && !scripts.store().isFull()) {
             command.pending()
                     .delaySuccess(
                             () -> {
@@ -124,16 +123,12 @@ public final class ClientScripts {
 
     private void attach(Command command, @Nullable Script script) {
         command.script(script);
-        if (script == null || script.isAccepted()) {
+        if (script == null || script.isAccepted() || command.routingMode() == RoutingMode.TRANSACTION) {
             return;
         }
         command.pending().inspectReply(reply -> {
-            String error = RedisProtocol.isError(reply) ? reply.toString(StandardCharsets.ISO_8859_1) : "";
-            if (COMPILE_ERROR.matcher(error).lookingAt()) {
+            if (!scripts.onReply(script, reply)) {
                 holder.discard(script);
-            } else if (error.isEmpty() || error.contains("user_script")) {
-                script.markAccepted();
-                scripts.store().synchronizeSoon();
             }
         });
     }

@@ -4,7 +4,8 @@ local match = string.match
 local replication, guard = argument:byte(33, 34)
 local UNREPLICATED, REPLICA_IS_FULL, ENFORCE = 45, 49, 101
 local declared, written, violations, hasWritten = {}, {}, {}, false
-for i = 1, #KEYS do declared[KEYS[i]] = true end
+if type(declaredKeys) ~= 'table' then declaredKeys = {declaredKeys} end
+for i = 1, #declaredKeys do declared[declaredKeys[i]] = true end
 
 local function escape(text)
   return (text:gsub('[^0-9A-Za-z{}:._-]', function(character) return ('%%%02x'):format(character:byte()) end))
@@ -19,7 +20,7 @@ end
 local function violate(cause, marker, command, key)
   if not violations[cause] then
     violations[cause] = true
-    addToReport(marker .. escape(command) .. '/' .. escape(key) .. '/' .. escape(KEYS[1] or ''))
+    addToReport(marker .. escape(command) .. '/' .. escape(key) .. '/' .. escape(declaredKeys[1] or ''))
   end
   if guard == ENFORCE then
     report.refused, trustedKey = true, nil

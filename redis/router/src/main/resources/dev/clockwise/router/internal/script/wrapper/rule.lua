@@ -25,7 +25,7 @@ end
 
 -- A script without keys belongs to the unsharded keys, if there are any.
 local ownGroup, ownByStart, ownByTag = shardPrefixes and ''
-if KEYS[1] then ownGroup, ownByStart, ownByTag = groupOf(KEYS[1]) end
+if declaredKeys[1] then ownGroup, ownByStart, ownByTag = groupOf(declaredKeys[1]) end
 
 checkKey = function(command, key)
   local group, byStart, byTag = groupOf(key)
