@@ -153,7 +153,8 @@ final class ReshardingSimulation {
 
     /**
      * Models the remedy for the preflight's identity refusal. An abandoned replacement leaves a node's mark and copies
-     * on a spare server, which cannot join as another node until the operator has emptied it.
+     * on a spare server, which cannot join as another node until the operator has emptied it. So does a cleanup that a flush
+     * has stopped, because it leaves cutover markers, which count as keys outside database 0.
      */
     private void flushTargetsWithAnotherNodesData(Topology target) {
         List<Node> members = deployment.store.latest().topology().nodes();
@@ -161,7 +162,8 @@ final class ReshardingSimulation {
             ModelServer server = deployment.server(node);
             boolean isJoining = members.stream().map(deployment::server).noneMatch(server::equals);
             boolean hasKeys =
-                    workload.keys.stream().anyMatch(key -> !server.valueOf(key).isEmpty());
+                    workload.keys.stream().anyMatch(key -> !server.valueOf(key).isEmpty())
+                            || server.databases.stream().skip(1).anyMatch(database -> database.size() > 0);
             if (isJoining
                     && hasKeys
                     && !server.isMarkedFor(node)
