@@ -233,6 +233,25 @@ class RehearsalTest {
 
     @Test
     @Tag("long")
+    void moveOffersAnAlternativeIfAScriptsPatternWouldUnshardEveryPrefix() throws Exception {
+        TestClient client = startRouter("");
+        String script = "EVAL return(redis.call('KEYS','tmp:*')) 0";
+        client.call(script);
+        Waits.until(() -> server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("eval"));
+        String growth = growth();
+
+        assertThat(operator.run(1, growth).text().replaceAll("\\s+", " "))
+                .contains("leaves no key sharded", "run move --no-follow-tags instead");
+
+        operator.run(0, "move --yes --no-save --no-follow-tags");
+        Waits.until(() -> !server.call("HKEYS " + ReservedKeys.REHEARSAL).contains("eval"));
+        client.call(script);
+        operator.run(0, growth);
+        assertThat(client.call(script)).isEqualTo("*0\r\n");
+    }
+
+    @Test
+    @Tag("long")
     @Tag("every-redis")
     void aScriptThatUsesAMovingKeyIsRightOrRefusedThroughoutAMove() throws Exception {
         TestClient client = startRouter("");

@@ -6,6 +6,7 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.WARNING;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.ShardPrefix;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.StoredRehearsal;
 import dev.clockwise.inspect.client.MoveException;
@@ -68,7 +69,7 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
                 loss = describeLoss(state, current.topology(), stored);
             }
             RehearsalForecast forecast = RehearsalForecast.of(state, after);
-            List<PreflightFinding> findings = new ArrayList<>(checkFailures(forecast));
+            List<PreflightFinding> findings = new ArrayList<>(checkFailures(forecast, target));
             loss.ifPresent(text -> findings.add(new PreflightFinding(RISK, "rehearsal", text)));
             findings.addAll(checkPeriod(state, after, stored));
             return new RehearsalCheck(findings, forecast.prefixesToUnshard());
@@ -100,7 +101,7 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
                 return NONE;
             }
             RehearsalForecast forecast = RehearsalForecast.of(state, RecentPlacements.of(after));
-            return new RehearsalCheck(checkFailures(forecast), forecast.prefixesToUnshard());
+            return new RehearsalCheck(checkFailures(forecast, after), forecast.prefixesToUnshard());
         }
     }
 
@@ -132,12 +133,19 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
         }
     }
 
-    private static List<PreflightFinding> checkFailures(RehearsalForecast forecast) {
+    private static List<PreflightFinding> checkFailures(RehearsalForecast forecast, Topology target) {
         List<RehearsalRecord> resolvable = new ArrayList<>(forecast.failures());
         resolvable.removeAll(forecast.unresolved());
         List<PreflightFinding> findings = new ArrayList<>();
         if (!resolvable.isEmpty()) {
-            findings.add(risk(resolvable, "keep their keys unsharded"));
+            boolean followingTagsCostsAllPrefixes = target.sharding()
+                    .filter(Sharding::followsTags)
+                    .filter(sharding -> forecast.prefixesToUnshard().containsAll(sharding.allPrefixes()))
+                    .isPresent();
+            String alternative = followingTagsCostsAllPrefixes
+                    ? ", which leaves no key sharded; if the cause is a script's pattern, run move --no-follow-tags instead, and rehearse again"
+                    : "";
+            findings.add(risk(resolvable, "keep their keys unsharded" + alternative));
         }
         if (!forecast.unresolved().isEmpty()) {
             findings.add(risk(forecast.unresolved(), "--unshard does not help; " + DOC_HINT + "#remedies"));
