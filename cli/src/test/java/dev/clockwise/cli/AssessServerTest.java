@@ -81,12 +81,8 @@ class AssessServerTest {
         CommandRun run = during(router.port(), commands, () -> CommandRun.expecting(1, move + " --yes"));
         direct.join();
         assertThat(run.text())
-                .contains(
-                        "RPOPLPUSH jobs active",
-                        "EVAL declared hidden",
-                        "MULTI sess:1 sess:2",
-                        "transactions: split",
-                        "(strlen)")
+                .containsPattern("EVAL(SHA)? declared hidden") // the router calls its copy of a frequent script
+                .contains("RPOPLPUSH jobs active", "MULTI sess:1 sess:2", "transactions: split", "(strlen)")
                 .doesNotContain("MGET");
     }
 

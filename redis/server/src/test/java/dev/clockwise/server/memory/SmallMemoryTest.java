@@ -391,8 +391,7 @@ class SmallMemoryTest {
     void aFenceThatIsTooLargeToReadIsCorrected() throws IOException {
         TestClient client = client();
         String key = keyOf("a");
-        assertThat(client.call("EVAL return(redis.call('SETRANGE','clockwise:fence'," + 33 * MIB + ",'x')) 1 " + key))
-                .startsWith(":");
+        assertThat(serverA.call("SETRANGE clockwise:fence " + 33 * MIB + " x")).startsWith(":");
         client.call("HELLO 3"); // this needs a new connection, which reads the fence
         await().untilAsserted(() -> assertThat(client.call("SET " + key + " v")).isEqualTo(OK));
     }

@@ -72,6 +72,11 @@ public final class ScriptStore implements TableWatcher {
         this.cache = cache;
     }
 
+    /** Returns false for a Redis Cluster, where the reserved key would belong to a single slot. */
+    public static boolean isUsedFor(RoutingTable table) {
+        return !table.isCluster();
+    }
+
     public @Nullable Script find(String sha) {
         return scripts.get(sha);
     }
@@ -149,7 +154,7 @@ public final class ScriptStore implements TableWatcher {
             fullInHour = 0;
         }
         RoutingTable table = loop.table();
-        if (table.isCluster() || loop.isClosed()) {
+        if (!isUsedFor(table) || loop.isClosed()) {
             return CompletableFuture.completedFuture(null);
         }
         String key = StoredFields.key(table.membership() != null);

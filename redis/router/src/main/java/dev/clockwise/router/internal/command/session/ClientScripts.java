@@ -5,6 +5,7 @@ import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.script.ScriptCache;
+import dev.clockwise.router.internal.script.ScriptStore;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
@@ -37,7 +38,7 @@ public final class ClientScripts {
                 spec.routingMode() == RoutingMode.LOCAL && spec.name().equals("script|exists");
         if ((!isExists && !spec.callsScriptBySha())
                 || !session.requests().isLoggedIn()
-                || session.loop().table().isCluster()) {
+                || !ScriptStore.isUsedFor(session.loop().table())) {
             return false;
         }
         boolean isMissing = false;
