@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,11 +140,37 @@ class ScriptGuardTest {
                 .containsExactly("-CROSSNODE script " + Sha1.hex(script.getBytes(StandardCharsets.UTF_8))
                         + " called 'get' with a key or channel that does not stay with its declared keys (sess:1, declared"
                         + " declared), and was stopped before that call; its earlier writes remain: keep them together with"
-                        + " clockwise move --unshard sess:, or declare one of the keys that the script uses; see"
+                        + " clockwise move --unshard sess:, or give them the same shard prefix and {tag}; see"
                         + " docs/reference/scripts.md\r\n");
 
         assertThat(partialFleet.callNode("a", "EXISTS early")).isEqualTo(":1\r\n");
         assertNoNodeHas("declared late");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'GET', 'k'   |      | no key (k), and was stopped before that call; its earlier writes remain: declare one of the keys",
+                "'GET', 'k'   | {q}k | remain: give them the same {tag}; see",
+                "'KEYS', 'k*' | {q}k | (k*, declared {q}k), and was stopped",
+                "'DBSIZE'     | {q}k | 'dbsize', which can reach keys on other nodes, and was stopped",
+                "'FLUSHALL'   |      | remain: send the command outside the script; see"
+            })
+    void aRefusalNamesItsCauseAndRemedy(String call, @Nullable String key, String text) throws IOException {
+        assertThat(run(router, "redis.call(" + call + ")", key == null ? new String[0] : new String[] {key}))
+                .singleElement()
+                .asString()
+                .contains(text);
+    }
+
+    @Test
+    void aTableAsAKeyGetsTheServersError() throws IOException {
+        assertThat(run(router, "return redis.call('GET', KEYS)", "{q}k"))
+                .singleElement()
+                .asString()
+                .contains("must be strings or integers");
     }
 
     @Test

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the CROSSNODE errors for keys that must be on one node but are not. */
 public final class CrossNodeErrors {
@@ -67,6 +68,18 @@ public final class CrossNodeErrors {
 
     /** Returns the error for a call inside a script, which the guard has refused or only recorded. */
     public static RouterError inScript(RoutingTable table, String sha, ScriptViolation violation, boolean refused) {
+        String call = "script " + sha + " called '"
+                + Formatting.abbreviate(violation.command().toLowerCase(Locale.ROOT)) + "'";
+        String outcome = refused ? ", and was stopped before that call; its earlier writes remain" : "";
+        List<ShardPrefix> prefixes = violation.prefixesToUnshard(table.placement());
+        Remedy remedy = Remedy.afterColon(
+                        scriptAdvice(table, violation, !prefixes.isEmpty()) + "; see docs/reference/scripts.md")
+                .withPrefixesToUnshard(prefixes);
+        if (violation.usesWholeDatabase()) {
+            return ErrorPrefix.CROSSNODE
+                    .error(call + ", which can reach keys on other nodes" + outcome)
+                    .withRemedy(remedy);
+        }
         boolean hasKeys = violation.declaredKey().length > 0;
         String problem = violation.isPattern()
                 ? "a pattern that can match keys on other nodes ("
@@ -76,24 +89,32 @@ public final class CrossNodeErrors {
         String names = formatKey(Unpooled.wrappedBuffer(violation.key()))
                 + (violation.isPattern() ? "*" : "")
                 + (hasKeys ? ", declared " + formatKey(Unpooled.wrappedBuffer(violation.declaredKey())) : "");
-        List<ShardPrefix> prefixes = violation.prefixesToUnshard(table.placement());
-        String advice;
-        if (!violation.isPattern()) {
-            advice = (prefixes.isEmpty() && hasKeys ? tagAdvice(table) + " and " : prefixes.isEmpty() ? "" : ", or ")
-                    + "declare one of the keys that the script uses";
-        } else if (prefixes.isEmpty()) {
-            advice = "send the command outside the script, or start the pattern with the hash tag of a declared key";
-        } else {
-            boolean followsTags =
-                    table.topology().sharding().filter(Sharding::followsTags).isPresent();
-            advice = (followsTags ? ", try --no-follow-tags" : "") + ", or send the command outside the script";
-        }
         return ErrorPrefix.CROSSNODE
-                .error("script " + sha + " called '"
-                        + Formatting.abbreviate(violation.command().toLowerCase(Locale.ROOT)) + "' with " + problem)
-                .withKeys(names, refused ? "), and was stopped before that call; its earlier writes remain" : ")")
-                .withRemedy(Remedy.afterColon(advice + "; see docs/reference/scripts.md")
-                        .withPrefixesToUnshard(prefixes));
+                .error(call + " with " + problem)
+                .withKeys(names, ")" + outcome)
+                .withRemedy(remedy);
+    }
+
+    /** Returns the whole remedy, or its alternatives if unsharding helps. */
+    private static String scriptAdvice(RoutingTable table, ScriptViolation violation, boolean unshardingHelps) {
+        String or = unshardingHelps ? ", or " : "";
+        if (violation.isPattern()) {
+            String outside = or + "send the command outside the script";
+            if (violation.usesWholeDatabase()) {
+                return outside;
+            } else if (!unshardingHelps) {
+                return outside + ", or start the pattern with the hash tag of a declared key";
+            }
+            return table.topology().sharding().filter(Sharding::followsTags).isPresent()
+                    ? ", try --no-follow-tags" + outside
+                    : outside;
+        } else if (violation.declaredKey().length == 0) {
+            return or + "declare one of the keys that the script uses";
+        } else if (!unshardingHelps) {
+            return tagAdvice(table);
+        }
+        HashTag tag = tagOf(table);
+        return tag == null ? "" : ", or give them the same shard prefix and " + tag.open() + "tag" + tag.close();
     }
 
     /** Returns the end of a remedy that offers another way to send a command, or an empty string if there is none. */
@@ -128,13 +149,17 @@ public final class CrossNodeErrors {
         if (table.topology().sharding().isPresent()) {
             return "remove their prefix from tagPrefixes with clockwise move --placement";
         }
-        HashTag tag = table.placement().advanced().hasPositions()
-                ? table.placement().advanced().keyHash().tag()
-                : null;
+        HashTag tag = tagOf(table);
         return tag == null
                 ? "the placement has no hash tag; adding one (tag, or hashTag in a dialect) can move keys,"
                         + " so try it with clockwise plan first"
                 : "give them the same " + tag.open() + "tag" + tag.close();
+    }
+
+    private static @Nullable HashTag tagOf(RoutingTable table) {
+        return table.placement().advanced().hasPositions()
+                ? table.placement().advanced().keyHash().tag()
+                : null;
     }
 
     private static String formatKey(ByteBuf key) {

@@ -18,6 +18,11 @@ import java.util.stream.Stream;
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared, so the array components are safe
 public record ScriptViolation(String command, byte[] key, boolean isPattern, byte[] declaredKey) {
 
+    /** Returns whether the call can match any key, such as DBSIZE or a pattern that starts with a wildcard. */
+    boolean usesWholeDatabase() {
+        return isPattern && key.length == 0;
+    }
+
     /** Returns false for a key that is only reported because it has other shard prefixes than the declared key. */
     public boolean crossesNodes(Placement placement) {
         return isPattern || RequestKeys.findSeparateKey(placement, List.of(declaredKey, key)) != null;

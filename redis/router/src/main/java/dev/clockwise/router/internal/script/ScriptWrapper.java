@@ -68,8 +68,11 @@ public final class ScriptWrapper {
         shebang = firstLine.lookingAt() ? firstLine.group() : "";
         int copied = shebang.isEmpty() ? 0 : shebang.length() + 1;
         int line = shebang.isEmpty() ? 1 : 2;
+        // Lua gives a function with varargs a local table named arg, and allocates it with every call.
+        String parameters = text.contains("...") ? "(...) " : "() ";
         StringBuilder out = new StringBuilder(shebang.isEmpty() ? "" : "\n")
-                .append("local __G, __line, redis, server, _G, loadstring = _G local function __script(...) ");
+                .append("local __G, __line, redis, server, _G, loadstring = _G local function __script")
+                .append(parameters);
         Set<String> quotedWords = new TreeSet<>();
         boolean indirect = false;
         boolean hasServer = false;
@@ -100,9 +103,16 @@ public final class ScriptWrapper {
                 "__READS",
                 matchCommands(quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() == CommandKind.READ),
                 "__WRITES",
-                matchCommands(quotedWords, spec -> spec.singleKeyIndex() == 1 && spec.kind() != CommandKind.READ),
+                matchCommands(quotedWords, ScriptWrapper::writesOneKey),
                 "__HAS_ONLY_KEYS",
                 matchCommands(quotedWords, ScriptWrapper::hasOnlyKeys));
+    }
+
+    /** Excludes MOVE, whose target database must be checked. */
+    private static boolean writesOneKey(CommandSpec spec) {
+        return spec.singleKeyIndex() == 1
+                && spec.kind() != CommandKind.READ
+                && !spec.name().equals("move");
     }
 
     private static boolean hasOnlyKeys(CommandSpec spec) {

@@ -3,6 +3,6 @@ local text = table.remove(ARGV)
 local run, problem = loadstring(text, '@user_script')
 if run then return run() end
 -- The error may quote the wrapper, so the client's text is compiled alone.
-local body = text:gsub('local __G.-%(%.%.%.%) ', '', 1):gsub(' \nend local native, argument = __G.*', ''):gsub(' __line=%d+ ', '')
+local body = text:gsub('local __G.-%b() ', '', 1):gsub(' \nend local native, argument = __G.*', ''):gsub(' __line=%d+ ', '')
 problem = select(2, loadstring(body, '@user_script')) or problem
 return {err = 'ERR Error compiling script (new function): ' .. problem}

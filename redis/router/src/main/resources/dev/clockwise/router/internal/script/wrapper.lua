@@ -42,8 +42,8 @@ if guard or replication ~= UNREPLICATED then
       if last and last > MAX_SELECTED then last = nil end
       for i = 2, last or 0 do
         if i > 2 then key = select(i, ...) end
-        if not key or key ~= trustedKey
-          and not (trustedStart and find(key, trustedStart, 1, true) == 1 and not (tagOpen and find(key, tagOpen, 1, true))) then
+        if key ~= trustedKey and not (trustedStart and type(key) == 'string' and find(key, trustedStart, 1, true) == 1
+          and not (tagOpen and find(key, tagOpen, 1, true))) then
           last = nil
           break
         end

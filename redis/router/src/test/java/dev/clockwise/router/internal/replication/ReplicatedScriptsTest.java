@@ -84,6 +84,8 @@ class ReplicatedScriptsTest {
                 "\nerror({err = 'MINE thrown'})",
                 "\nlocal t = nil\nreturn t.field",
                 "\nreturn unknownGlobal",
+                "return arg",
+                "redis.call('SELECT', 0) return redis.call('COPY', '{s}none', '{s}copy', 'DB', 0)",
                 "\nreturn (",
                 "if true then"
             })
@@ -141,6 +143,24 @@ class ReplicatedScriptsTest {
                 .contains("late");
         assertThat(callReplica("{q}", "EXISTS {q}job1 {q}job2")).isEqualTo(":0\r\n");
         assertThat(callReplica("{q}", "KEYS {q}*,;")).startsWith("*1\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "redis.call('SELECT', 1) return redis.call('SET', KEYS[1], 1)",
+                "return redis.pcall('select', '1')",
+                "return redis.call('MOVE', KEYS[1], 1)",
+                "return redis.call('COPY', KEYS[1], KEYS[1], 'REPLACE', 'db', 1)"
+            })
+    void aScriptCannotWriteToADatabaseThatIsNotReplicated(String script) throws IOException {
+        TestClient client = router.openClient();
+        client.call("SET {d}k v");
+
+        assertThat(client.ask("EVAL", script, "1", "{d}k")).startsWith("-").contains("ERR DB index is out of range");
+
+        assertThat(fleet.callNode(router.holders("{d}k").get(0), "INFO keyspace"))
+                .doesNotContain("db1");
     }
 
     @ParameterizedTest

@@ -58,11 +58,12 @@ check = function(name, ...)
   if replication == REPLICA_IS_FULL and not hasWritten and find(GROWING, ' ' .. name:lower() .. ' ', 1, true) then
     return {err = "OOM command not allowed when used memory > 'maxmemory' at a replica."}
   end
-  local writes = __WRITES
+  local writes, refusal = __WRITES, nil
   if writes or __READS then
     useKey(name, (...), writes)
   else
-    writes = useKeys(name, ...)
+    writes, refusal = useKeys(name, ...)
   end
   hasWritten = hasWritten or writes
+  return refusal
 end

@@ -1,7 +1,8 @@
 -- Passes the keys of any command to useKey, checks its patterns and channels, and returns whether it may write.
+-- If the call must not be made, the second result is its error reply.
 local words, count, command = {...}, select('#', ...), (...):lower()
 local padded = ' ' .. command .. ' '
-local function is(names) return find(names, padded, 1, true) end
+local function is(names) return find(names, padded, 1, true) ~= nil end
 local function word(index) return asText(words[index]) or '' end
 local function use(from, to, step)
   local writes = not is' exists mget touch sinter sunion sdiff sintercard lcs zunion zinter zdiff zintercard xread xinfo object memory sort_ro json.mget '
@@ -20,6 +21,12 @@ local function forEachOption(options, from, action)
     end
     i = i + 1
   end
+end
+
+if replication ~= UNREPLICATED and is' select move copy ' then
+  local database = is' select ' and word(2) or is' move ' and word(3) or '0'
+  forEachOption(' db ', 4, function(_, i) if word(i) ~= '0' then database = word(i) end end)
+  if database ~= '0' then return false, {err = 'ERR DB index is out of range: replication supports only database 0'} end
 end
 
 if is' del unlink exists mget touch sinter sunion sdiff sinterstore sunionstore sdiffstore pfcount pfmerge ' then
