@@ -3,6 +3,7 @@ package dev.clockwise.cli.terminal;
 import dev.clockwise.topology.internal.json.Json;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /** Base class for subcommands that print their result as text or, with {@code --json}, as one JSON document. */
@@ -20,6 +21,15 @@ public abstract class ReportCommand implements Callable<Integer> {
     protected void print(Runnable text, Consumer<Json> fields) {
         if (json) {
             Json.write(terminal.out(), fields);
+        } else {
+            text.run();
+        }
+    }
+
+    /** Prints the result in the requested format. */
+    protected void print(Runnable text, Supplier<? extends Record> document) {
+        if (json) {
+            dev.clockwise.server.json.Json.write(terminal.out(), document.get());
         } else {
             text.run();
         }

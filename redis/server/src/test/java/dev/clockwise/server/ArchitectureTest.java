@@ -16,6 +16,7 @@ class ArchitectureTest extends ModuleArchitecture {
         super(
                 RouterServer.class,
                 List.of(
+                        "dev.clockwise.server.json",
                         "dev.clockwise.server.page",
                         "dev.clockwise.server.front",
                         "dev.clockwise.server.hot",
@@ -59,7 +60,9 @@ class ArchitectureTest extends ModuleArchitecture {
                         "javax.crypto..",
                         "javax.net.ssl",
                         "org.jspecify.annotations",
-                        "org.slf4j"));
+                        "org.slf4j",
+                        "tools.jackson.core..",
+                        "tools.jackson.jr.."));
     }
 
     @Test

@@ -38,6 +38,13 @@ public final class AdminResponse {
         return new AdminResponse(status, JSON, out.toByteArray(), null, Map.of());
     }
 
+    /** Creates a response with a JSON document. */
+    public static AdminResponse json(int status, Record document) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        dev.clockwise.server.json.Json.write(out, document);
+        return new AdminResponse(status, JSON, out.toByteArray(), null, Map.of());
+    }
+
     /** Creates a 200 response with a text body. */
     public static AdminResponse text(String contentType, String text) {
         return new AdminResponse(200, contentType, text.getBytes(StandardCharsets.UTF_8), null, Map.of());

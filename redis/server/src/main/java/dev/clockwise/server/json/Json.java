@@ -1,0 +1,60 @@
+package dev.clockwise.server.json;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.jr.ob.JSON;
+import tools.jackson.jr.ob.JacksonJrExtension;
+import tools.jackson.jr.ob.api.ExtensionContext;
+
+/**
+ * Writes and reads records as JSON. Fields have the names and the order of the record's components. An enum or an
+ * {@code Instant} is its {@code toString()}, and a {@code Node} is its id, or null for {@code Node.NONE}.
+ *
+ * <p>This uses Jackson jr, because loading Jackson databind makes a command start a quarter slower. Thread-safe.
+ */
+public final class Json {
+
+    private static final JSON MAPPER = JSON.builder(JsonFactory.builder()
+                    .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
+                    .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+                    .build())
+            .enable(JSON.Feature.WRITE_NULL_PROPERTIES, JSON.Feature.FAIL_ON_UNKNOWN_TYPE_WRITE)
+            .disable(JSON.Feature.USE_IS_GETTERS)
+            .register(new JacksonJrExtension() {
+                @Override
+                protected void register(ExtensionContext context) {
+                    context.insertProvider(new ValueCodecs());
+                }
+            })
+            .build();
+
+    private Json() {}
+
+    /** Writes a document as one line of UTF-8, without flushing or closing the stream. */
+    public static void write(OutputStream out, Record document) {
+        MAPPER.write(document, out);
+        try {
+            out.write('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a document as one line, without a line terminator. */
+    public static String toText(Record document) {
+        return MAPPER.asString(document);
+    }
+
+    /**
+     * Reads a document. Unknown fields are ignored, and missing ones are null.
+     *
+     * @throws JacksonException if the text is not JSON, or a field has another type
+     */
+    public static <T extends Record> T read(String text, Class<T> type) {
+        return MAPPER.beanFrom(type, text);
+    }
+}

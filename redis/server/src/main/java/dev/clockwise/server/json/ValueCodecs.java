@@ -1,0 +1,103 @@
+package dev.clockwise.server.json;
+
+import dev.clockwise.Node;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.jr.ob.api.ReaderWriterProvider;
+import tools.jackson.jr.ob.api.ValueReader;
+import tools.jackson.jr.ob.api.ValueWriter;
+import tools.jackson.jr.ob.impl.JSONReader;
+import tools.jackson.jr.ob.impl.JSONWriter;
+
+/** Extends Jackson jr with nodes, instants, {@link Inline} and {@link OmitIfNull}. */
+final class ValueCodecs extends ReaderWriterProvider {
+
+    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Stream.of(type.getRecordComponents()).map(Field::of).toList();
+        }
+    };
+
+    @Override
+    public @Nullable ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
+        if (type == Node.class) {
+            return new TextWriter<>(Node.class, node -> node.isNone() ? null : node.id());
+        }
+        if (type == Instant.class) {
+            return new TextWriter<>(Instant.class, Instant::toString);
+        }
+        return type.isRecord() ? new RecordWriter(type) : null;
+    }
+
+    @Override
+    public @Nullable ValueReader findValueReader(JSONReader context, Class<?> type) {
+        if (type != Instant.class) {
+            return null;
+        }
+        return new ValueReader(type) {
+            @Override
+            public @Nullable Object read(JSONReader reader, JsonParser parser) {
+                String text = parser.getValueAsString();
+                return text == null ? null : Instant.parse(text);
+            }
+        };
+    }
+
+    private record TextWriter<T>(Class<T> valueType, Function<T, @Nullable String> toText) implements ValueWriter {
+        @Override
+        public void writeValue(JSONWriter context, JsonGenerator generator, Object value) {
+            context.writeValue(toText.apply(valueType.cast(value)));
+        }
+    }
+
+    private record RecordWriter(Class<?> valueType) implements ValueWriter {
+        @Override
+        public void writeValue(JSONWriter context, JsonGenerator generator, Object record) {
+            generator.writeStartObject();
+            writeFields(context, generator, record);
+            generator.writeEndObject();
+        }
+
+        private static void writeFields(JSONWriter context, JsonGenerator generator, Object record) {
+            for (Field field : FIELDS.get(record.getClass())) {
+                Object value = field.valueIn(record);
+                if (field.inline) {
+                    if (value != null) {
+                        writeFields(context, generator, value);
+                    }
+                } else if (value != null || !field.omitIfNull) {
+                    generator.writeName(field.accessor.getName());
+                    context.writeValue(value);
+                }
+            }
+        }
+    }
+
+    private record Field(Method accessor, boolean inline, boolean omitIfNull) {
+        static Field of(RecordComponent component) {
+            Method accessor = component.getAccessor();
+            accessor.setAccessible(true); // most records are private to their command
+            return new Field(
+                    accessor,
+                    component.isAnnotationPresent(Inline.class),
+                    component.isAnnotationPresent(OmitIfNull.class));
+        }
+
+        @Nullable
+        Object valueIn(Object record) {
+            try {
+                return accessor.invoke(record);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + accessor, e);
+            }
+        }
+    }
+}
