@@ -5,13 +5,18 @@ import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.EventLoopSample;
 import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.json.OmitIfNull;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code /health} liveness endpoint. Checks that every event loop is responsive; does not check the Redis nodes.
  */
 final class HealthEndpoint implements AdminEndpoint {
+
+    private record Reply(
+            String status, int loops, @OmitIfNull @Nullable String reason) {}
 
     private final AdminContext context;
 
@@ -28,15 +33,10 @@ final class HealthEndpoint implements AdminEndpoint {
                 .map(loop -> "event loop " + loop.getKey())
                 .toList();
         if (stuck.isEmpty()) {
-            return AdminResponse.json(
-                    200, document -> document.text("status", "ok").number("loops", loops.size()));
+            return AdminResponse.json(200, new Reply("ok", loops.size(), null));
         }
         String reason = String.join(", ", stuck) + " of " + loops.size() + " did not respond within "
                 + EventLoopSample.TIMEOUT.toSeconds() + " s";
-        return AdminResponse.json(
-                503,
-                document -> document.text("status", "stuck")
-                        .number("loops", loops.size())
-                        .text("reason", reason));
+        return AdminResponse.json(503, new Reply("stuck", loops.size(), reason));
     }
 }

@@ -8,14 +8,27 @@ import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.NodeCounts;
 import dev.clockwise.server.admin.status.ServedCluster;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code /page/load} endpoint, which returns each node's key share and command count. Reads only counters and does
  * not query the event loops.
  */
 final class LoadEndpoint implements AdminEndpoint {
+
+    private record Reply(
+            String cluster,
+            List<String> clusters,
+            int port,
+            long epoch,
+            @Nullable Long firstEpoch,
+            String method,
+            List<NodeLoad> nodes) {}
+
+    private record NodeLoad(String id, String state, double share, long commands) {}
 
     private final AdminContext context;
 
@@ -42,25 +55,22 @@ final class LoadEndpoint implements AdminEndpoint {
                 .statuses()
                 .forEach(
                         item -> states.put(item.node().id(), item.state().name().toLowerCase(Locale.ROOT)));
+        List<NodeLoad> nodes = balance.nodes().stream()
+                .map(item -> new NodeLoad(
+                        item.node().id(),
+                        states.getOrDefault(item.node().id(), "connecting"),
+                        item.share().toDouble(),
+                        commands.getOrDefault(item.node().id(), 0L)))
+                .toList();
         return AdminResponse.json(
                 200,
-                json -> json.text("cluster", cluster.name())
-                        .array("clusters", context.clusters(), item -> json.text(item.name()))
-                        .number("port", cluster.listener().address().getPort())
-                        .number("epoch", table.topology().epoch())
-                        .numberOrNull("firstEpoch", firstEpochs.get(cluster.name()))
-                        .text("method", balance.method().toString())
-                        .objects(
-                                "nodes",
-                                balance.nodes(),
-                                item -> json.text("id", item.node().id())
-                                        .text(
-                                                "state",
-                                                states.getOrDefault(item.node().id(), "connecting"))
-                                        .number("share", item.share().toDouble())
-                                        .numberOrNull(
-                                                "commands",
-                                                commands.getOrDefault(
-                                                        item.node().id(), 0L))));
+                new Reply(
+                        cluster.name(),
+                        context.clusters().stream().map(ServedCluster::name).toList(),
+                        cluster.listener().address().getPort(),
+                        table.topology().epoch(),
+                        firstEpochs.get(cluster.name()),
+                        balance.method().toString(),
+                        nodes));
     }
 }

@@ -8,10 +8,14 @@ import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.EventLoopSample;
+import dev.clockwise.server.admin.status.HealthReport;
 import dev.clockwise.server.admin.status.NodeSnapshot;
+import dev.clockwise.server.admin.status.NodeStateJson;
 import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.json.Inline;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code /ready} endpoint, which reports whether this router should receive clients, along with the health of each
@@ -20,6 +24,19 @@ import java.util.List;
  * replicated topology.
  */
 final class ReadyEndpoint implements AdminEndpoint {
+
+    private record Reply(
+            String status,
+            @Nullable String reason,
+            long nodes,
+            long up,
+            List<FleetHealth> health,
+            List<MissingNode> missing) {}
+
+    private record FleetHealth(String cluster, @Inline HealthReport health) {}
+
+    private record MissingNode(
+            String cluster, String node, @Inline NodeStateJson state) {}
 
     private final AdminContext context;
 
@@ -93,25 +110,23 @@ final class ReadyEndpoint implements AdminEndpoint {
         long nodes = results.stream()
                 .mapToLong(readiness -> readiness.states().size())
                 .sum();
-        long unreachable = results.stream()
-                .mapToLong(readiness -> readiness.unreachable().size())
-                .sum();
+        List<MissingNode> missing = results.stream()
+                .flatMap(readiness -> readiness.unreachable().stream()
+                        .map(state -> new MissingNode(
+                                readiness.cluster().name(), state.node().id(), NodeStateJson.of(state))))
+                .toList();
+        List<FleetHealth> health = results.stream()
+                .map(readiness -> new FleetHealth(readiness.cluster().name(), HealthReport.of(readiness.health())))
+                .toList();
         return AdminResponse.json(
                 ready ? 200 : 503,
-                json -> json.text("status", ready ? "ready" : "not ready")
-                        .text("reason", ready ? null : String.join("; ", reasons))
-                        .number("nodes", nodes)
-                        .number("up", nodes - unreachable)
-                        .objects(
-                                "health",
-                                results,
-                                readiness -> HealthJson.write(
-                                        json.text("cluster", readiness.cluster().name()), readiness.health()))
-                        .objects("missing", unreachable(results), row -> {
-                            json.text("cluster", row.cluster().name())
-                                    .text("node", row.state().node().id());
-                            row.state().write(json);
-                        }));
+                new Reply(
+                        ready ? "ready" : "not ready",
+                        ready ? null : String.join("; ", reasons),
+                        nodes,
+                        nodes - missing.size(),
+                        health,
+                        missing));
     }
 
     private static List<Readiness> collectReadiness(List<ServedCluster> clusters) throws InterruptedException {
@@ -129,14 +144,5 @@ final class ReadyEndpoint implements AdminEndpoint {
                             .toList()));
         }
         return results;
-    }
-
-    private record UnreachableNode(ServedCluster cluster, NodeSnapshot state) {}
-
-    private static List<UnreachableNode> unreachable(List<Readiness> results) {
-        return results.stream()
-                .flatMap(readiness ->
-                        readiness.unreachable().stream().map(state -> new UnreachableNode(readiness.cluster(), state)))
-                .toList();
     }
 }
