@@ -25,6 +25,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.owner",
                         "dev.clockwise.cli.explain",
                         "dev.clockwise.cli.balance",
+                        "dev.clockwise.cli.change",
                         "dev.clockwise.cli.plan",
                         "dev.clockwise.cli.topology",
                         "dev.clockwise.cli.audit",
@@ -33,6 +34,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.cli.compare",
                         "dev.clockwise.cli.check",
                         "dev.clockwise.cli.diff",
+                        "dev.clockwise.cli.assess.prefix",
                         "dev.clockwise.cli.assess",
                         "dev.clockwise.cli.imports",
                         "dev.clockwise.cli.adopt",
@@ -64,9 +66,12 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.identity",
                         "dev.clockwise.router.io",
+                        "dev.clockwise.router.liveness",
                         "dev.clockwise.router.node",
                         "dev.clockwise.router.resharding",
+                        "dev.clockwise.router.table",
                         "dev.clockwise.server..",
+                        "dev.clockwise.wire.command",
                         "dev.clockwise.wire.reply",
                         "dev.clockwise.wire.resp",
                         "ch.qos.logback..",
@@ -96,7 +101,7 @@ class ArchitectureTest extends ModuleArchitecture {
 
     /**
      * The allowed exceptions are: check uses compare to simulate node failures, topology and move use plan to compute
-     * movement, move uses up to get servers, and recover reuses plan's publishing and move's progress display.
+     * movement, move uses up to get servers, and recover reuses move's progress display.
      */
     @Test
     void subcommandsDoNotDependOnEachOther() {
@@ -105,11 +110,12 @@ class ArchitectureTest extends ModuleArchitecture {
                 .notDependOnEachOther()
                 .ignoreDependency(
                         alwaysTrue(),
-                        resideInAnyPackage("..log", "..terminal", "..files", "..keys", "..options", "..cli.load"))
+                        resideInAnyPackage(
+                                "..log", "..terminal", "..files", "..keys", "..options", "..cli.load", "..cli.change"))
                 .ignoreDependency(resideInAnyPackage("..check"), resideInAnyPackage("..compare"))
                 .ignoreDependency(resideInAnyPackage("..cli.topology"), resideInAnyPackage("..plan"))
                 .ignoreDependency(resideInAnyPackage("..cli.move"), resideInAnyPackage("..plan", "..up"))
-                .ignoreDependency(resideInAnyPackage("..recover"), resideInAnyPackage("..plan", "..cli.move"))
+                .ignoreDependency(resideInAnyPackage("..recover"), resideInAnyPackage("..cli.move"))
                 .check(classes);
     }
 

@@ -9,7 +9,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.OwnerRecords;
+import dev.clockwise.mover.identity.OwnerRecords;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.internal.fence.Fence;

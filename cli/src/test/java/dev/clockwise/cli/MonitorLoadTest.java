@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.traffic.Coverage;
-import dev.clockwise.inspect.traffic.LiveMonitor;
-import dev.clockwise.inspect.traffic.TrafficAnalyzer;
+import dev.clockwise.mover.traffic.Coverage;
+import dev.clockwise.mover.traffic.LiveMonitor;
+import dev.clockwise.mover.traffic.TrafficAnalyzer;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
+import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.admin.AdminContext;
 import dev.clockwise.server.admin.AdminServer;
 import dev.clockwise.server.admin.http.AdminOptions;

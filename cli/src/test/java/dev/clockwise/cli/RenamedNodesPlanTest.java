@@ -3,7 +3,7 @@ package dev.clockwise.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.server.admin.status.KeyFlows;
 import dev.clockwise.topology.document.TopologyDocument;
 import java.io.IOException;

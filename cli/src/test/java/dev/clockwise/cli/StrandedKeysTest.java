@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.OwnerRecords;
+import dev.clockwise.mover.identity.OwnerRecords;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;

@@ -1,9 +1,9 @@
 package dev.clockwise.cli.assess;
 
 import dev.clockwise.Sharding;
-import dev.clockwise.inspect.traffic.Coverage;
-import dev.clockwise.inspect.traffic.PrefixRow;
-import dev.clockwise.inspect.traffic.TrafficAnalyzer;
+import dev.clockwise.cli.assess.prefix.PrefixRow;
+import dev.clockwise.mover.traffic.Coverage;
+import dev.clockwise.mover.traffic.TrafficAnalyzer;
 import dev.clockwise.topology.internal.document.ShardingFormat;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.clockwise.cli.check;
 import dev.clockwise.Balance;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

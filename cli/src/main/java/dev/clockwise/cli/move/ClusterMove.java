@@ -1,11 +1,11 @@
 package dev.clockwise.cli.move;
 
+import dev.clockwise.cli.change.TopologyPublisher;
 import dev.clockwise.cli.options.ClusterOptions;
 import dev.clockwise.cli.options.Confirmation;
 import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.TopologyLocation;
-import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;

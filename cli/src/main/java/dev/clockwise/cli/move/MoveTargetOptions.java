@@ -2,6 +2,7 @@ package dev.clockwise.cli.move;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.change.TopologyPublisher;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.options.RouterRegistration;
@@ -9,7 +10,6 @@ import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.ChangeOptions;
 import dev.clockwise.cli.plan.DatabasesOption;
-import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.up.ProvisioningClient;

@@ -1,6 +1,6 @@
 package dev.clockwise.cli.options;
 
-import dev.clockwise.inspect.SeenVersions;
+import dev.clockwise.mover.probe.SeenVersions;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Optional;

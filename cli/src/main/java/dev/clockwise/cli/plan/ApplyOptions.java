@@ -1,6 +1,7 @@
 package dev.clockwise.cli.plan;
 
 import dev.clockwise.Node;
+import dev.clockwise.cli.change.TopologyPublisher;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;

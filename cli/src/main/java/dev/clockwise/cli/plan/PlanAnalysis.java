@@ -9,6 +9,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.change.TopologyChanges;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
@@ -34,11 +35,11 @@ final class PlanAnalysis {
 
     private final Movement movement;
     private final @Nullable MovedKeyCounts counts;
-    private final PlanReport.Changes changes;
+    private final TopologyChanges.Changes changes;
     private final UnshardedKeys unsharded;
     private final List<String> examples;
 
-    PlanAnalysis(Movement movement, @Nullable MovedKeyCounts counts, PlanReport.Changes changes) {
+    PlanAnalysis(Movement movement, @Nullable MovedKeyCounts counts, TopologyChanges.Changes changes) {
         this.movement = movement;
         this.counts = counts == null || counts.keys() == 0 ? null : counts;
         this.examples = counts == null ? List.of() : counts.examples();

@@ -4,6 +4,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.change.TopologyChanges;
 import dev.clockwise.cli.files.AtomicOutputFile;
 import dev.clockwise.cli.files.OutputFiles;
 import dev.clockwise.cli.keys.KeySource;
@@ -25,11 +26,11 @@ import dev.clockwise.cli.terminal.Output;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.router.internal.resharding.ClusterReference;
+import dev.clockwise.router.internal.resharding.RenamedNodes;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.json.Json;
@@ -234,7 +235,7 @@ public final class PlanCommand extends ReportCommand {
                 forecast = LoadForecast.of(loadOptions.measure(before.topology(), terminal), byId);
             }
             Movement movement = byId.withRenamed(RenamedNodes.of(before.topology(), after.topology()));
-            PlanReport.Changes changes =
+            TopologyChanges.Changes changes =
                     new TopologyChanges(before, after).report(saveFile != null || applyOptions.isGiven());
             PlanAnalysis analysis = new PlanAnalysis(movement, counts, changes);
             // Skip the stale value check with replication, because replicas legitimately store keys that they may later

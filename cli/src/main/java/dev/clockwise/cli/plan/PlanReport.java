@@ -5,6 +5,7 @@ import dev.clockwise.Method;
 import dev.clockwise.Node;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
+import dev.clockwise.cli.change.TopologyChanges.Changes;
 import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.inspect.StaleValues;
 import java.util.List;
@@ -62,32 +63,6 @@ record PlanReport(
             Topology topology,
             Balance balance,
             @Nullable StoredCopies copies) {}
-
-    /**
-     * The differences between the two topologies, ignoring the epoch.
-     *
-     * @param descriptions a shortened, human-readable list of the changes, with notes
-     * @param fromOptions whether the new topology came from options such as {@code --add}
-     * @param ruleChanged whether the placement rule changes, in which case the ideal and modulo baselines do not apply
-     */
-    record Changes(
-            List<Change> all,
-            List<String> descriptions,
-            boolean fromOptions,
-            boolean ruleChanged,
-            boolean addressesOnly) {}
-
-    /**
-     * One difference between the topologies.
-     *
-     * @param subject the node id, or null for a topology-wide setting
-     * @param attribute the kind of change, such as {@code joined}, {@code left} or {@code weight}
-     */
-    record Change(
-            @Nullable String subject,
-            String attribute,
-            @Nullable String from,
-            @Nullable String to) {}
 
     /** A share of all possible keys, with the corresponding number of user keys if these were counted. */
     record Amount(Share share, @Nullable Long keys) {}

@@ -6,7 +6,7 @@ import dev.clockwise.Share;
 import dev.clockwise.cli.plan.PlanReport.CountedFlow;
 import dev.clockwise.cli.terminal.Bars;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.inspect.RenamedNodes;
+import dev.clockwise.router.internal.resharding.RenamedNodes;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.recover;
 
+import dev.clockwise.cli.change.TopologyPublisher;
 import dev.clockwise.cli.move.MoveProgress;
 import dev.clockwise.cli.options.Confirmation;
 import dev.clockwise.cli.options.MoveCommandLine;
@@ -7,7 +8,6 @@ import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
-import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;

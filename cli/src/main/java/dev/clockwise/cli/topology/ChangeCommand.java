@@ -1,6 +1,7 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.Topology;
+import dev.clockwise.cli.change.TopologyPublisher;
 import dev.clockwise.cli.options.MoveCommandLine;
 import dev.clockwise.cli.options.NamedTopology;
 import dev.clockwise.cli.options.NodeCredentialOptions;
@@ -8,7 +9,6 @@ import dev.clockwise.cli.options.RecordedCommand;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.plan.AskOption;
 import dev.clockwise.cli.plan.ChangePlan;
-import dev.clockwise.cli.plan.TopologyPublisher;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;

@@ -20,7 +20,7 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.internal.cluster.ClusterSource;
 import dev.clockwise.router.internal.command.session.Authenticator;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.RedisListener;

@@ -64,11 +64,11 @@ public record Presence(
     }
 
     /** Returns the part of the role that all nodes share. */
-    static String layoutOf(Topology topology) {
+    public static String layoutOf(Topology topology) {
         return topology.placementFingerprint() + (topology.databases() == 1 ? "" : "/" + topology.databases());
     }
 
-    static String roleOf(String layout, Node node) {
+    public static String roleOf(String layout, Node node) {
         return UUID.nameUUIDFromBytes((layout + " " + node.id()).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }

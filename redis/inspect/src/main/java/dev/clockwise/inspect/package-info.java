@@ -1,10 +1,9 @@
 /**
- * Inspection of live Redis nodes, shared by the router and the command line.
+ * Lets routers and commands observe a fleet and each other through its servers, without changing any stored data.
  *
- * <p>Each router announces its topology on the nodes ({@code PresenceAnnouncer}, {@code Presence}), and
- * {@code ConnectedRouters} lists routers from these records. {@code StaleValues} finds stray keys that a new topology
- * would expose, and {@code StaleValueMonitor} runs that check inside a router. {@code ReplicationBootstrap} enables
- * replication on empty servers.
+ * <p>A router announces its topology in connection names ({@code PresenceAnnouncer}, {@code Presence}), and a mover its
+ * progress ({@code MoveReporter}). {@code ConnectedRouters} lists the routers. {@code StaleValues} finds stray keys that
+ * a new topology would expose.
  */
 @NullMarked
 package dev.clockwise.inspect;

@@ -10,11 +10,9 @@ import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.Resources;
-import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.FixedTopologySource;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,21 +45,6 @@ class AddressDigestTest {
 
         await().until(() -> !log.isEmpty());
         assertThat(log.get(0)).contains("a different topology with the same version 1");
-    }
-
-    @Test
-    void documentWithOtherAddressesIsNotTheNewest() {
-        announce("one", served);
-
-        await().untilAsserted(() -> assertThat(findContradiction(other).orElse(""))
-                .contains("has other owners or addresses than the routers"));
-        assertThat(findContradiction(served)).isEmpty();
-    }
-
-    private static Optional<String> findContradiction(Topology topology) {
-        return SeenVersions.read(Revision.of(topology), options -> options)
-                .findContradiction("copy", Revision.of(topology))
-                .map(SeenVersions.Contradiction::problem);
     }
 
     private void announce(String name, Topology topology) {

@@ -11,14 +11,13 @@ class ArchitectureTest extends ModuleArchitecture {
     ArchitectureTest() {
         super(
                 ConnectedRouters.class,
-                List.of("dev.clockwise.inspect.client", "dev.clockwise.inspect.traffic", "dev.clockwise.inspect"),
+                List.of("dev.clockwise.inspect.client", "dev.clockwise.inspect"),
                 List.of(
                         "dev.clockwise",
                         "dev.clockwise.hash",
                         "dev.clockwise.placement",
                         "dev.clockwise.router..",
                         "dev.clockwise.topology..",
-                        "dev.clockwise.wire.command",
                         "dev.clockwise.wire.reply",
                         "dev.clockwise.wire.resp",
                         "io.netty..",

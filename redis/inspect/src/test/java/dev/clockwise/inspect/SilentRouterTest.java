@@ -11,7 +11,7 @@ import dev.clockwise.inspect.ConnectedRouters.RouterEntry;
 import dev.clockwise.inspect.ConnectedRouters.State;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.internal.fleet.Checks;
+import dev.clockwise.router.internal.liveness.Checks;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

@@ -14,6 +14,9 @@ class ArchitectureTest extends ModuleArchitecture {
         super(
                 Audit.class,
                 List.of(
+                        "dev.clockwise.mover.identity",
+                        "dev.clockwise.mover.probe",
+                        "dev.clockwise.mover.traffic",
                         "dev.clockwise.mover.server",
                         "dev.clockwise.mover.throttle",
                         "dev.clockwise.mover.key",
@@ -34,6 +37,7 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.planner",
                         "dev.clockwise.router..",
                         "dev.clockwise.topology..",
+                        "dev.clockwise.wire.command",
                         "dev.clockwise.wire.reply",
                         "dev.clockwise.wire.resp",
                         "io.netty..",
@@ -65,10 +69,10 @@ class ArchitectureTest extends ModuleArchitecture {
     }
 
     @Test
-    void onlySlotMoveRecordsUseFiles() {
+    void onlySlotMoveRecordsAndLogReadersUseFiles() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(ClusterMoveRecord|SlotMovePlanner|ServerAccess)")
+                .haveNameNotMatching(".*\\.(ClusterMoveRecord|SlotMovePlanner|ServerAccess|MonitorLogReader)")
                 .should()
                 .accessClassesThat()
                 .resideInAnyPackage("java.io", "java.nio.file")

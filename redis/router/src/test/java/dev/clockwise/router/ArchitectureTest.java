@@ -7,8 +7,8 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.clockwise.Placement;
 import dev.clockwise.router.internal.command.aggregate.ReplyMerger;
-import dev.clockwise.router.internal.fleet.MovingKeys;
 import dev.clockwise.router.internal.io.LoopClock;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.internal.transport.EventLoops;
 import dev.clockwise.testkit.ModuleArchitecture;
 import dev.clockwise.wire.internal.command.CommandKind;
@@ -37,9 +37,12 @@ class ArchitectureTest extends ModuleArchitecture {
                         "dev.clockwise.router.batch",
                         "dev.clockwise.router.sentinel",
                         "dev.clockwise.router.fence",
-                        "dev.clockwise.router.identity",
-                        "dev.clockwise.router.membership",
                         "dev.clockwise.router.resharding",
+                        "dev.clockwise.router.membership",
+                        "dev.clockwise.router.table",
+                        "dev.clockwise.router.pool",
+                        "dev.clockwise.router.identity",
+                        "dev.clockwise.router.liveness",
                         "dev.clockwise.router.fleet",
                         "dev.clockwise.router.cluster",
                         "dev.clockwise.router.rejection",
@@ -110,6 +113,9 @@ class ArchitectureTest extends ModuleArchitecture {
                         "..router..transport",
                         "..router..membership",
                         "..router..resharding",
+                        "..router..table",
+                        "..router..pool",
+                        "..router..liveness",
                         "..router..fleet",
                         "..router..client"))
                 .should()

@@ -1,7 +1,6 @@
 package dev.clockwise.server;
 
 import dev.clockwise.inspect.PresenceAnnouncer;
-import dev.clockwise.inspect.StaleValueMonitor;
 import dev.clockwise.inspect.StaleValues;
 import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.cluster.ClusterSource;

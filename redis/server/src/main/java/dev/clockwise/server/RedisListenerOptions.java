@@ -1,7 +1,7 @@
 package dev.clockwise.server;
 
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.server.front.ClientOptions;
 import dev.clockwise.server.hot.HotKeyOptions;
 import java.net.InetSocketAddress;

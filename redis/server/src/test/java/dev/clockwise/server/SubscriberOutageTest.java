@@ -8,7 +8,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.internal.command.Compatibility;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.front.ClientLimits;
 import dev.clockwise.server.front.ClientOptions;

@@ -1,7 +1,7 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import java.util.List;
 import java.util.Set;

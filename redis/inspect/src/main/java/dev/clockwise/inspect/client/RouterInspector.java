@@ -1,12 +1,12 @@
 package dev.clockwise.inspect.client;
 
 import dev.clockwise.Placement;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
 import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.NodeState;
-import dev.clockwise.router.internal.fleet.RoutingTable;
-import dev.clockwise.router.internal.fleet.TableWatcher;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeState;
+import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.router.internal.table.TableWatcher;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.clockwise.mover.change;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.AddressChangeCheck;
 import dev.clockwise.inspect.client.AsyncNodeClient;
+import dev.clockwise.mover.probe.AddressChangeCheck;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.topology.internal.text.Runbook;
 import java.util.ArrayList;

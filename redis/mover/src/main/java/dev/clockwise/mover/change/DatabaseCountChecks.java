@@ -2,7 +2,7 @@ package dev.clockwise.mover.change;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.PublishCheck;
+import dev.clockwise.mover.probe.PublishCheck;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.clockwise.mover.change;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.OwnerRecords;
-import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.mover.change.ServerSurvey.Status;
+import dev.clockwise.mover.identity.OwnerRecords;
+import dev.clockwise.mover.probe.SeenVersions;
 import dev.clockwise.router.internal.identity.OwnerEvidence;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;

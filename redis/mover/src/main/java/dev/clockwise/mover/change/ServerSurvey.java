@@ -1,10 +1,10 @@
 package dev.clockwise.mover.change;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.SeenVersions;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.inspect.client.Survey;
+import dev.clockwise.mover.probe.SeenVersions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.internal.reply.InfoReply;
 import java.time.Duration;

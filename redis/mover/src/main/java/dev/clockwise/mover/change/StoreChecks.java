@@ -1,6 +1,6 @@
 package dev.clockwise.mover.change;
 
-import dev.clockwise.inspect.SeenVersions;
+import dev.clockwise.mover.probe.SeenVersions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.store.StoreBehindException;
 import dev.clockwise.topology.internal.text.Runbook;

@@ -17,7 +17,7 @@ import dev.clockwise.mover.throttle.CopyRateLimiter;
 import dev.clockwise.mover.throttle.CopyTime;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.mover.value.BigKey;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.resp.PackedStrings;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ import dev.clockwise.mover.value.BatchReader;
 import dev.clockwise.mover.value.KeySnapshot;
 import dev.clockwise.router.internal.batch.BatchScheduler;
 import dev.clockwise.router.internal.batch.CopyWindow;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.resp.PackedStrings;
 import java.util.ArrayList;
 import java.util.List;

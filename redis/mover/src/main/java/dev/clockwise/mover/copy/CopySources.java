@@ -6,7 +6,7 @@ import static dev.clockwise.mover.server.AsyncLoops.repeatWhile;
 import static dev.clockwise.mover.server.AsyncLoops.sequentially;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

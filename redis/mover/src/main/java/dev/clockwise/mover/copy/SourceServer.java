@@ -9,7 +9,7 @@ import dev.clockwise.mover.server.CopyConnection;
 import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.mover.tracking.InvalidationFeed;
 import dev.clockwise.mover.value.KeyUsage;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.reply.EvictionScope;
 import dev.clockwise.wire.internal.resp.PackedStrings;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.clockwise.mover.history;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.internal.fleet.MovingKeys;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.resharding.ClusterReference;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import java.util.Objects;
 

@@ -1,6 +1,6 @@
 package dev.clockwise.mover.key;
 
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.resp.PackedStrings;
 import java.util.function.BiConsumer;
 

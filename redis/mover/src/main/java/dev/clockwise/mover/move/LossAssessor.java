@@ -16,7 +16,7 @@ import dev.clockwise.mover.throttle.BatchSizer;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.internal.batch.BatchScheduler;
 import dev.clockwise.router.internal.fence.ReservedKeys;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.resp.PackedStrings;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,20 +1,20 @@
 package dev.clockwise.mover.move;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.ClusterMembers;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
+import dev.clockwise.mover.identity.ServerIdentities;
 import dev.clockwise.mover.key.KeyDeleter;
 import dev.clockwise.mover.key.KeyLocator;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.router.internal.fence.Fence;
-import dev.clockwise.router.internal.fleet.MovingKeys;
 import dev.clockwise.router.internal.identity.MarkWriter;
 import dev.clockwise.router.internal.identity.Purpose;
 import dev.clockwise.router.internal.identity.Verdict;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.internal.route.Notifications;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.internal.reply.RespConversions;

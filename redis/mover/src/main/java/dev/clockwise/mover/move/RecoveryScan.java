@@ -4,8 +4,8 @@ import static dev.clockwise.wire.internal.reply.RespConversions.numberOf;
 
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.router.internal.fence.ReservedKeys;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.route.ReplicaSet;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.internal.reply.ScanCursor;

@@ -4,11 +4,11 @@ import static dev.clockwise.mover.preflight.PreflightFinding.Level.REFUSED;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.PublishCheck;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.history.CutoverRecord;
+import dev.clockwise.mover.probe.PublishCheck;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.router.internal.resharding.ClusterReference;

@@ -5,7 +5,7 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.mover.server.Participants;
 import dev.clockwise.mover.value.BigKey;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static dev.clockwise.wire.internal.reply.RespConversions.listOf;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.NodeClientFactory;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
 import java.util.Collection;

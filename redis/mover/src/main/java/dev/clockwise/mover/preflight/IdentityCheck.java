@@ -1,15 +1,15 @@
 package dev.clockwise.mover.preflight;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.ServerIdentities;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.inspect.client.Survey;
+import dev.clockwise.mover.identity.ServerIdentities;
 import dev.clockwise.mover.server.Participants;
-import dev.clockwise.router.internal.fleet.MovingKeys;
 import dev.clockwise.router.internal.identity.IdentityVerifier;
 import dev.clockwise.router.internal.identity.Purpose;
 import dev.clockwise.router.internal.identity.Verdict;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import java.time.Instant;

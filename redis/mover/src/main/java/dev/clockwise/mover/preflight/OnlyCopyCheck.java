@@ -11,7 +11,7 @@ import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.history.Originals;
 import dev.clockwise.mover.history.OwnerLoss;
 import dev.clockwise.router.internal.fence.Fence;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;

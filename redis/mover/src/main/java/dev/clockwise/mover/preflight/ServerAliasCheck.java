@@ -5,7 +5,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.inspect.client.Survey;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import dev.clockwise.Node;
 import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.mover.server.UnservedKeys;
 import dev.clockwise.mover.value.BigKey;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.key.KeyCensus;
 import dev.clockwise.mover.server.Participants;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.resp.Value;
 import java.util.ArrayList;

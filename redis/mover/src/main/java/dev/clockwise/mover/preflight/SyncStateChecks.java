@@ -3,7 +3,7 @@ package dev.clockwise.mover.preflight;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.internal.document.KeyShares;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Replication;

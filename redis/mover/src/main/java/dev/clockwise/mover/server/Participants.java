@@ -4,7 +4,7 @@ import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -19,7 +19,7 @@ import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.mover.value.KeySnapshot;
 import dev.clockwise.router.internal.batch.BatchScheduler;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.wire.internal.resp.PackedStrings;

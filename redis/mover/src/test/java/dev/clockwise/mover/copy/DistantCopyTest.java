@@ -7,7 +7,7 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.key.KeyDeleter;
 import dev.clockwise.mover.throttle.Throttle;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.NetworkFault;
 import dev.clockwise.testkit.TestClient;

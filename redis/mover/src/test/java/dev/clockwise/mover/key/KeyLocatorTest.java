@@ -17,7 +17,7 @@ import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.wire.internal.resp.PackedStrings;
 import dev.clockwise.wire.resp.Value;
 import java.lang.management.ManagementFactory;

@@ -11,7 +11,7 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.router.internal.fence.Fence;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.FaultProxy;
 import dev.clockwise.testkit.RedisServer;

@@ -11,7 +11,7 @@ import dev.clockwise.mover.move.MoveOutcome.Status;
 import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.internal.fence.ReservedKeys;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;

@@ -9,7 +9,7 @@ import dev.clockwise.mover.simulation.Workload.Consistency;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
-import dev.clockwise.router.internal.fleet.Membership;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;

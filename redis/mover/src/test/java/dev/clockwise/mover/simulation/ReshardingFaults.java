@@ -3,7 +3,7 @@ package dev.clockwise.mover.simulation;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.mover.server.Participants;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;

@@ -9,7 +9,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RingRule;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
 import java.util.ArrayList;
 import java.util.List;

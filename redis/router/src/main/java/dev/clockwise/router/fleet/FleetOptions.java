@@ -1,9 +1,9 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.router.internal.fleet.Checks;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
 import dev.clockwise.router.internal.fleet.FleetEvents;
 import dev.clockwise.router.internal.fleet.FleetLog;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.node.NodeOptions;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.clockwise.router.fleet;
 
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.topology.internal.text.Formatting;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;

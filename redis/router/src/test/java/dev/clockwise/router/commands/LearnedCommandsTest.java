@@ -4,7 +4,7 @@ import static dev.clockwise.router.testing.CustomCommandServer.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.CustomCommandServer;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;

@@ -9,7 +9,7 @@ import dev.clockwise.local.LocalCluster;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.internal.fence.Sha1;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.router.testing.MonitoredPrimary;

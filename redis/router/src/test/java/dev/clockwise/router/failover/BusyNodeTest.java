@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.Checks;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
 import dev.clockwise.router.internal.fleet.FleetEvents;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.clockwise.router.failover;
 import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.internal.fleet.Checks;
+import dev.clockwise.router.internal.liveness.Checks;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;

@@ -3,9 +3,9 @@ package dev.clockwise.router.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.internal.fleet.Checks;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.Load;
 import dev.clockwise.router.testing.LoadRules;
 import dev.clockwise.router.testing.TestFleet;

@@ -3,8 +3,8 @@ package dev.clockwise.router.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.router.fleet.FleetOptions;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.GatedClient;
 import dev.clockwise.router.testing.GatedRouterTestBase;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.router.internal.fleet.Checks;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.FaultProxy;

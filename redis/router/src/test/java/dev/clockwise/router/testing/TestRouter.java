@@ -10,7 +10,7 @@ import dev.clockwise.router.internal.command.session.RedisClient;
 import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.redis.RedisRouter;
 import dev.clockwise.testkit.TestClient;

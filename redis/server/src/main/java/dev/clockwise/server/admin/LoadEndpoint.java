@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin;
 
 import dev.clockwise.Balance;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;

@@ -2,8 +2,8 @@ package dev.clockwise.server.admin;
 
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.internal.fleet.Fleet;
-import dev.clockwise.router.internal.fleet.Membership;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.membership.Membership;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;

@@ -3,7 +3,7 @@ package dev.clockwise.server.admin;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.internal.fleet.Fleet;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;

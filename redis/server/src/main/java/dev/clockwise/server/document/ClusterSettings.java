@@ -2,8 +2,8 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.fleet.ReplicationOptions;
-import dev.clockwise.router.internal.fleet.Checks;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.server.front.ClientLimits;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.ReplicationBootstrap;
-import dev.clockwise.router.internal.fleet.Checks;
+import dev.clockwise.router.internal.liveness.Checks;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

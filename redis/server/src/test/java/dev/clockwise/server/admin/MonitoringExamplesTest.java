@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
-import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.internal.node.NodeCredentials;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;

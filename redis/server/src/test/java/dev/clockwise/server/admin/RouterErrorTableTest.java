@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Sharding;
-import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.internal.fence.Fence;
 import dev.clockwise.router.internal.fence.ReservedKeys;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.EOFException;

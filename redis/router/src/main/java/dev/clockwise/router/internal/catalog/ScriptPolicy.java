@@ -1,7 +1,7 @@
 package dev.clockwise.router.internal.catalog;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import java.util.Set;
 
 /**

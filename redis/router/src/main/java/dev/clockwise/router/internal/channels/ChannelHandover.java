@@ -1,9 +1,9 @@
 package dev.clockwise.router.internal.channels;
 
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.route.KeyOwners;
 import dev.clockwise.router.internal.route.Notifications;
 import dev.clockwise.router.internal.spool.SpooledBuffer;
+import dev.clockwise.router.internal.table.RoutingTable;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

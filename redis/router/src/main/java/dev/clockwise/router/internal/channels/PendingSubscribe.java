@@ -2,8 +2,8 @@ package dev.clockwise.router.internal.channels;
 
 import dev.clockwise.router.internal.client.PendingReply;
 import dev.clockwise.router.internal.error.ErrorReply;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.io.Futures;
+import dev.clockwise.router.internal.table.RoutingTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

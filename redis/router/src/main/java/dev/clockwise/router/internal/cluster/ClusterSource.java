@@ -1,11 +1,10 @@
 package dev.clockwise.router.internal.cluster;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.ClusterFeed;
-import dev.clockwise.router.internal.fleet.ConnectionPolicy;
 import dev.clockwise.router.internal.io.BackgroundTasks;
 import dev.clockwise.router.internal.io.LoopClock;
 import dev.clockwise.router.internal.node.NodeAddress;
+import dev.clockwise.router.internal.table.ClusterFeed;
 import dev.clockwise.router.internal.transport.EventLoops;
 import dev.clockwise.router.internal.transport.NettyVersion;
 import dev.clockwise.router.node.NodeOptions;
@@ -460,8 +459,4 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
     }
 
     /** {@inheritDoc} */
-    @Override
-    public ConnectionPolicy connectionPolicy() {
-        return new ClusterConnectionPolicy(this);
-    }
 }

@@ -1,8 +1,8 @@
 package dev.clockwise.router.internal.command;
 
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.script.GuardMode;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import java.util.Set;
 

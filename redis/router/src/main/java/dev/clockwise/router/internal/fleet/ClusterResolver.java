@@ -4,6 +4,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.resharding.ClusterReference;
+import dev.clockwise.router.internal.table.ClusterFeed;
+import dev.clockwise.router.internal.table.ResolvedRevision;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;

@@ -3,6 +3,7 @@ package dev.clockwise.router.internal.fleet;
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.node.Handshake;
 import dev.clockwise.router.internal.node.NodeAddress;
+import dev.clockwise.router.internal.table.ClusterFeed;
 import dev.clockwise.router.node.NodeOptions;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
@@ -25,7 +26,7 @@ record ConnectionPolicies(ConnectionPolicy defaultPolicy, ClusterResolver resolv
         return resolver.cluster() == null
                 ? defaultPolicy
                 : clusterOf(NodeAddress.of(node))
-                        .map(ClusterFeed::connectionPolicy)
+                        .<ConnectionPolicy>map(ClusterConnectionPolicy::new)
                         .orElse(defaultPolicy);
     }
 
@@ -48,7 +49,7 @@ record ConnectionPolicies(ConnectionPolicy defaultPolicy, ClusterResolver resolv
 
             private Handshake.Step stepFor(Handshake handshake) {
                 return clusterOf(handshake.address())
-                        .map(cluster -> cluster.connectionPolicy().handshakeStep(loop))
+                        .map(cluster -> new ClusterConnectionPolicy(cluster).handshakeStep(loop))
                         .orElse(defaultStep);
             }
         };
@@ -56,6 +57,6 @@ record ConnectionPolicies(ConnectionPolicy defaultPolicy, ClusterResolver resolv
 
     void onTopologyChange(FleetLoop loop) {
         ClusterFeed cluster = resolver.cluster();
-        (cluster == null ? defaultPolicy : cluster.connectionPolicy()).onTopologyChange(loop);
+        (cluster == null ? defaultPolicy : new ClusterConnectionPolicy(cluster)).onTopologyChange(loop);
     }
 }

@@ -5,7 +5,7 @@ import dev.clockwise.router.internal.node.Handshake;
 import io.netty.channel.EventLoop;
 
 /** Keeps connections away from servers that must no longer receive commands. Thread-safe. */
-public interface ConnectionPolicy {
+interface ConnectionPolicy {
 
     /** Returns the last step of each handshake in an event loop. */
     Handshake.Step handshakeStep(EventLoop loop);

@@ -1,6 +1,7 @@
 package dev.clockwise.router.internal.fleet;
 
 import dev.clockwise.Topology;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
 

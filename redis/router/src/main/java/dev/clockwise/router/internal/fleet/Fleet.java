@@ -7,15 +7,21 @@ import dev.clockwise.router.internal.connection.InDoubtConnections;
 import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.fence.Fencing;
 import dev.clockwise.router.internal.fence.ObservedFences;
+import dev.clockwise.router.internal.identity.IdentityGuard;
 import dev.clockwise.router.internal.identity.OwnerGuard;
 import dev.clockwise.router.internal.io.Futures;
 import dev.clockwise.router.internal.io.LoopClock;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeStatus;
 import dev.clockwise.router.internal.node.DisconnectReason;
 import dev.clockwise.router.internal.node.Environment;
 import dev.clockwise.router.internal.node.Handshake;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.router.internal.sentinel.Sentinels;
+import dev.clockwise.router.internal.table.ClusterFeed;
+import dev.clockwise.router.internal.table.ResolvedRevision;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
@@ -173,7 +179,7 @@ public final class Fleet implements AutoCloseable {
 
     private ConnectionPolicy connectionPolicy(BiConsumer<Handshake, RoutingTable> handshakeHook) {
         if (cluster != null) {
-            return cluster.connectionPolicy();
+            return new ClusterConnectionPolicy(cluster);
         }
         return new StandaloneConnectionPolicy(
                 loops.values(),

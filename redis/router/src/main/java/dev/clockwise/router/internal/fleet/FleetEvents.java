@@ -1,6 +1,7 @@
 package dev.clockwise.router.internal.fleet;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.topology.document.Revision;
 
 /**

@@ -2,6 +2,7 @@ package dev.clockwise.router.internal.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.document.Replication;

@@ -15,16 +15,22 @@ import dev.clockwise.router.internal.io.Futures;
 import dev.clockwise.router.internal.io.LoopClock;
 import dev.clockwise.router.internal.io.MemoryBudget;
 import dev.clockwise.router.internal.io.WriteBatcher;
+import dev.clockwise.router.internal.liveness.NodeHealth;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.node.ConnectionStatus;
 import dev.clockwise.router.internal.node.DisconnectReason;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.node.Environment;
 import dev.clockwise.router.internal.node.NodeMeter;
+import dev.clockwise.router.internal.pool.ConnectionRegistry;
+import dev.clockwise.router.internal.pool.LoopContext;
 import dev.clockwise.router.internal.resharding.CrossSlotCommands;
 import dev.clockwise.router.internal.sentinel.SentinelStatus;
 import dev.clockwise.router.internal.sentinel.Sentinels;
 import dev.clockwise.router.internal.spool.Spool;
+import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.router.internal.table.TableWatcher;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -46,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * One event loop's view of the fleet: the routing table that it has adopted, and the services that its clients share.
  * Confined to that event loop.
  */
-public final class FleetLoop {
+public final class FleetLoop implements LoopContext {
     private static final long PREPARE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Environment environment;
@@ -102,13 +108,13 @@ public final class FleetLoop {
         this.connections = new ConnectionRegistry(this, dialer, environment.descriptors(), new HealthObserver());
     }
 
-    /** Returns the current table, first {@linkplain #adoptLatestTable adopting} it if it is new. Call this once per command. */
+    @Override
     public RoutingTable table() {
         adoptLatestTable();
         return table;
     }
 
-    /** Returns the table that this loop adopted last, without checking for a newer one or notifying watchers. */
+    @Override
     public RoutingTable adoptedTable() {
         return table;
     }
@@ -166,14 +172,14 @@ public final class FleetLoop {
         connections.announceVersion(before);
     }
 
-    /** Closes the shared connections to the nodes that have left, and discards their connection failures. */
-    void forgetRemovedNodes() {
+    @Override
+    public void forgetRemovedNodes() {
         connections.closeUnknown();
         unreachable.removeIf(endpoint -> !isKnown(endpoint));
     }
 
-    /** Returns whether the adopted table or a pending one has this endpoint. A closed loop knows none. */
-    boolean isKnown(Endpoint endpoint) {
+    @Override
+    public boolean isKnown(Endpoint endpoint) {
         return !closed && (table.has(endpoint) || pendingTables.stream().anyMatch(next -> next.has(endpoint)));
     }
 
@@ -181,11 +187,13 @@ public final class FleetLoop {
         table().activeOrJoining().forEach(node -> connections.shared(node).connect());
     }
 
+    @Override
     public ConnectionRegistry connections() {
         return connections;
     }
 
-    RoutingVersions versionsIn(int database) {
+    @Override
+    public RoutingVersions versionsIn(int database) {
         return new RoutingVersions() {
             @Override
             public long current(Node node) {
@@ -252,7 +260,7 @@ public final class FleetLoop {
         return null;
     }
 
-    /** Returns whether the shared connection to a node is established. */
+    @Override
     public boolean isConnected(Node node) {
         return connections.existingShared(node).stream().anyMatch(NodeConnection::isReady);
     }
@@ -283,12 +291,12 @@ public final class FleetLoop {
         return connections.allShared().stream().map(NodeConnection::status).toList();
     }
 
-    /** Returns the event loop's monotonic time, which is virtual in simulations. */
+    @Override
     public long nanoTime() {
         return LoopClock.nanoTime(loop);
     }
 
-    /** Runs a task in this loop after a delay, and logs any exception that it throws. */
+    @Override
     public void schedule(long delayNanos, Runnable task) {
         Future<?> unused = loop.schedule(() -> BackgroundTasks.runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
     }
@@ -329,6 +337,7 @@ public final class FleetLoop {
                 : Stream.empty();
     }
 
+    @Override
     public EventLoop eventLoop() {
         return loop;
     }

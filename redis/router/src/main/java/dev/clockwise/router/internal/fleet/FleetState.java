@@ -5,11 +5,18 @@ import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.FleetOptions;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.internal.connection.NodeConnection;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeHealth;
+import dev.clockwise.router.internal.liveness.NodeState;
+import dev.clockwise.router.internal.liveness.NodeStatus;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.membership.ReachabilitySnapshot;
 import dev.clockwise.router.internal.membership.ReadLease;
 import dev.clockwise.router.internal.node.DisconnectReason;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.resharding.CrossSlotCommands;
+import dev.clockwise.router.internal.resharding.MovingKeys;
+import dev.clockwise.router.internal.table.RoutingTable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -133,7 +140,9 @@ final class FleetState {
     }
 
     private NodeHealth healthOf(Node node) {
-        return healthByEndpoint.computeIfAbsent(Endpoint.of(node), unused -> new NodeHealth(node, this));
+        return healthByEndpoint.computeIfAbsent(
+                Endpoint.of(node),
+                unused -> new NodeHealth(node, options.checks(), options.policy(), this::onNodeStateChanged));
     }
 
     /**
@@ -270,7 +279,7 @@ final class FleetState {
         }
     }
 
-    void onNodeStateChanged(Node node, NodeState before, NodeState after, String reason) {
+    private void onNodeStateChanged(Node node, NodeState before, NodeState after, String reason) {
         updateTable(table);
         if (table.membership() != null) {
             scheduler.wake();

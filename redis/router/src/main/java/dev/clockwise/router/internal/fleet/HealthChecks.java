@@ -6,6 +6,8 @@ import dev.clockwise.router.internal.connection.InternalCall;
 import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.io.BackgroundTasks;
 import dev.clockwise.router.internal.io.ServerText;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.NodeHealth;
 import io.netty.util.concurrent.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,6 +1,8 @@
 package dev.clockwise.router.internal.fleet;
 
 import dev.clockwise.router.internal.node.Environment;
+import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.router.internal.table.TableWatcher;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.HistoryEntry;

@@ -1,5 +1,6 @@
 package dev.clockwise.router.internal.fleet;
 
+import dev.clockwise.router.internal.table.RoutingTable;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

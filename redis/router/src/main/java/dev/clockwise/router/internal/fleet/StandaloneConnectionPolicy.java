@@ -2,11 +2,13 @@ package dev.clockwise.router.internal.fleet;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.connection.NodeConnection;
+import dev.clockwise.router.internal.identity.IdentityGuard;
 import dev.clockwise.router.internal.node.DisconnectReason;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.node.Handshake;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.reply.InfoReply;
 import io.netty.channel.EventLoop;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 /**
- * A router's view of all nodes. Other packages read it through {@link Fleet}, {@code RoutingTable} and
+ * Keeps a router's routing table current, and hands it to the event loops. Other packages use {@link Fleet} and
  * {@code FleetLoop} (one event loop's view of the fleet).
  *
  * <ul>
- *   <li>{@code FleetState} holds the current table, and the {@code NodeHealth} that {@code HealthChecks} reports.
  *   <li>{@code ClusterResolver} turns each topology document into a {@code ResolvedRevision}.
- *   <li>{@code ConnectionPolicies} selects {@code StandaloneConnectionPolicy} or the cluster's policy for a server.
+ *   <li>{@code FleetState} combines it with the results of {@code HealthChecks} into the current table.
+ *   <li>{@code ConnectionPolicies} selects the checks that a connection to a server must pass under that table.
  *   <li>{@code HoldWatchdog} aborts a stuck move.
  * </ul>
  */

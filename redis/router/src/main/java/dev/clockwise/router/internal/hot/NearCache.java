@@ -2,11 +2,11 @@ package dev.clockwise.router.internal.hot;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
-import dev.clockwise.router.internal.fleet.TableWatcher;
 import dev.clockwise.router.internal.io.ServerText;
 import dev.clockwise.router.internal.route.KeyOwners;
 import dev.clockwise.router.internal.route.KeyPolicy;
+import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.router.internal.table.TableWatcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import dev.clockwise.topology.internal.document.Member;
  *
  * @param node the node
  * @param member the node's entry in the replication section of the topology document
- * @param server the {@linkplain dev.clockwise.router.internal.fleet.MovingKeys#server server address}
+ * @param server the {@linkplain dev.clockwise.router.internal.resharding.MovingKeys#server server address}
  * @param inCurrentTopology false if the server is only in the topology after the move
  */
 public record Holder(Node node, Member member, String server, boolean inCurrentTopology) {

@@ -2,7 +2,7 @@ package dev.clockwise.router.internal.monitor;
 
 import dev.clockwise.Balance;
 import dev.clockwise.Placement;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import org.jspecify.annotations.Nullable;
 
 /**

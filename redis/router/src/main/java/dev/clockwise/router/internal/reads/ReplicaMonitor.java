@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ReadPolicy;
 import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package dev.clockwise.router.internal.reads;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.fleet.ReadPolicy;
-import dev.clockwise.router.internal.fleet.ClusterFeed;
 import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.io.ServerText;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.router.internal.table.ClusterFeed;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.reply.InfoReply;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,6 @@ import dev.clockwise.router.internal.cluster.routing.ClusterPlanner;
 import dev.clockwise.router.internal.command.Compatibility;
 import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.hot.NearCache;
 import dev.clockwise.router.internal.hot.NearCacheReader;
 import dev.clockwise.router.internal.rehearsal.RehearsalRecorder;
@@ -24,6 +23,7 @@ import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.standalone.RehearsingPlanner;
 import dev.clockwise.router.internal.standalone.StandaloneBackend;
 import dev.clockwise.router.internal.standalone.StandalonePlanner;
+import dev.clockwise.router.internal.table.RoutingTable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.clockwise.router.internal.rehearsal;
 
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.rehearsal.RehearsalRecord.Subject;
+import dev.clockwise.router.internal.table.RoutingTable;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

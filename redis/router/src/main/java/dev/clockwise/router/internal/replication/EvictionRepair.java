@@ -1,8 +1,8 @@
 package dev.clockwise.router.internal.replication;
 
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.wire.internal.reply.RespConversions;

@@ -1,13 +1,13 @@
 package dev.clockwise.router.internal.replication;
 
-import dev.clockwise.router.internal.fleet.Membership;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.identity.IncarnationNames;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.node.ConnectionRole;
 import dev.clockwise.router.internal.node.DisconnectReason;
 import dev.clockwise.router.internal.node.Handshake;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package dev.clockwise.router.internal.replication;
 
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.Membership;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.internal.VersionConflictException;
 import dev.clockwise.topology.internal.document.Replication;

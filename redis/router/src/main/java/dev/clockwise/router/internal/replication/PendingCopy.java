@@ -1,8 +1,8 @@
 package dev.clockwise.router.internal.replication;
 
 import dev.clockwise.router.internal.connection.RedisProtocol;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package dev.clockwise.router.internal.replication;
 
 import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.internal.fence.Sha1;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.router.internal.script.LuaSource;
 import dev.clockwise.wire.internal.reply.RespConversions;

@@ -4,8 +4,8 @@ import static dev.clockwise.wire.internal.reply.RespConversions.bytesOf;
 
 import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.error.ErrorPrefix;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.router.internal.route.ReplicaSet;
 import dev.clockwise.topology.internal.text.Formatting;

@@ -8,7 +8,7 @@ import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.Remedy;
 import dev.clockwise.router.internal.error.RouterError;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.RoutingMode;

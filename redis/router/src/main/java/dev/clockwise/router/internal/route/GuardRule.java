@@ -6,7 +6,7 @@ import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.internal.placement.InternalPlacement;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

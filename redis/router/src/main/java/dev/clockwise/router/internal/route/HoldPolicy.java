@@ -4,7 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.RouterError;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 
 /**
  * The key policy that briefly holds commands during resharding. During the cutover, all commands on moving

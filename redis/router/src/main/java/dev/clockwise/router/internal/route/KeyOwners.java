@@ -2,8 +2,8 @@ package dev.clockwise.router.internal.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.hash.PositionHash;
-import dev.clockwise.router.internal.fleet.Membership;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.membership.Membership;
+import dev.clockwise.router.internal.table.RoutingTable;
 
 /** Looks up single keys outside a request. Unlike {@link RoutePlanner}, it rejects no key, and is thread-safe. */
 public final class KeyOwners {

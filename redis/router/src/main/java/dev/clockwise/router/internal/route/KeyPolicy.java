@@ -1,7 +1,7 @@
 package dev.clockwise.router.internal.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 
 /**
  * Decides which node currently serves a key: its owner, another node, or none. Used by the {@link RoutePlanner}.

@@ -1,8 +1,8 @@
 package dev.clockwise.router.internal.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Outage;
 import java.util.ArrayList;

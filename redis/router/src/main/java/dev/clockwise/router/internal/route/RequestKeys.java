@@ -7,7 +7,7 @@ import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.Reason;
 import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.fence.ReservedKeys;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.KeyPositions;
 import dev.clockwise.wire.internal.command.Refusal;

@@ -1,13 +1,13 @@
 package dev.clockwise.router.internal.standalone;
 
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.route.KeyOwners;
 import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.MultiKeyRule;
 import dev.clockwise.router.internal.route.Route;
 import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.router.internal.route.TransactionPlanner;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.clockwise.router.internal.standalone;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
-import dev.clockwise.router.internal.fleet.TableWatcher;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.router.internal.table.TableWatcher;
 import dev.clockwise.wire.internal.reply.InfoReply;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.fleet.ReplicationOptions.Acknowledge;
 import dev.clockwise.router.fleet.ReplicationOptions.LostKeys;
 import dev.clockwise.router.fleet.ReplicationOptions.Reads;
-import dev.clockwise.router.internal.fleet.Checks;
+import dev.clockwise.router.internal.liveness.Checks;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.testkit.TestClient;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.clockwise.router.internal.fleet.Membership;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.router.internal.transport.EventLoops;
 import dev.clockwise.router.testing.ReplicatedRouter;

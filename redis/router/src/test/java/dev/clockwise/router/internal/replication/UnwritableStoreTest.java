@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.clockwise.router.Router;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.health.HealthProblem;
-import dev.clockwise.router.internal.fleet.Checks;
+import dev.clockwise.router.internal.liveness.Checks;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.topology.TopologySource;

@@ -3,8 +3,8 @@ package dev.clockwise.router.internal.resharding;
 import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.router.internal.fleet.FailurePolicy;
-import dev.clockwise.router.internal.fleet.NodeState;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
+import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.testing.OnTwoServers;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TransactionPipeline;

@@ -3,7 +3,7 @@ package dev.clockwise.server.admin.status;
 import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.HistoryEntry;
 import java.util.HashMap;
 import java.util.List;

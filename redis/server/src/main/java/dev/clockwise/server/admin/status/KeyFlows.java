@@ -4,8 +4,8 @@ import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.inspect.RenamedNodes;
 import dev.clockwise.router.internal.cluster.ClusterView;
+import dev.clockwise.router.internal.resharding.RenamedNodes;
 import dev.clockwise.topology.internal.json.Json;
 import java.util.List;
 

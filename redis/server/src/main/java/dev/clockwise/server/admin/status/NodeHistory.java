@@ -1,8 +1,8 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.router.internal.fleet.Fleet;
-import dev.clockwise.router.internal.fleet.NodeState;
-import dev.clockwise.router.internal.fleet.NodeStatus;
+import dev.clockwise.router.internal.liveness.NodeState;
+import dev.clockwise.router.internal.liveness.NodeStatus;
 import dev.clockwise.router.internal.node.NodeMeter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

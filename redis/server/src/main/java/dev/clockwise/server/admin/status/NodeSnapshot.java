@@ -1,10 +1,10 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.NodeState;
-import dev.clockwise.router.internal.fleet.NodeStatus;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.liveness.NodeState;
+import dev.clockwise.router.internal.liveness.NodeStatus;
 import dev.clockwise.router.internal.node.ConnectionStatus;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;

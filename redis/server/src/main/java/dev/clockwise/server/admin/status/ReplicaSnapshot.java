@@ -1,8 +1,8 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Node;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.replication.ReplicationMeter;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.json.Json;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Topology;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.Objects;
 import java.util.Optional;

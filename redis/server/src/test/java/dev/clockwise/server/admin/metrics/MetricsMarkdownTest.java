@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.Generated;
 import dev.clockwise.testkit.RedisServer;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
-import dev.clockwise.inspect.ReplicationBootstrap;
 import dev.clockwise.local.LocalCluster;
-import dev.clockwise.router.internal.fleet.Checks;
-import dev.clockwise.router.internal.fleet.FailurePolicy;
+import dev.clockwise.router.internal.liveness.Checks;
+import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;

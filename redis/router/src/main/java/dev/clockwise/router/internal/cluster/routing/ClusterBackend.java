@@ -12,7 +12,7 @@ import dev.clockwise.router.internal.backend.TransactionPart;
 import dev.clockwise.router.internal.catalog.ScriptPolicy;
 import dev.clockwise.router.internal.connection.Call;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.RoutingTable;
+import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 import dev.clockwise.wire.internal.resp.ValueParser;

@@ -2,9 +2,9 @@ package dev.clockwise.router.internal.cluster.routing;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.backend.Redirect;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.io.Backoff;
 import dev.clockwise.router.internal.node.Endpoint;
+import dev.clockwise.router.internal.table.RoutingTable;
 import org.jspecify.annotations.Nullable;
 
 /**

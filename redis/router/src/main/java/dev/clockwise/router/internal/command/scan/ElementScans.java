@@ -6,7 +6,7 @@ import dev.clockwise.router.internal.backend.ClientContext;
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.client.JoinedReply;
 import dev.clockwise.router.internal.command.aggregate.ReplyMerger;
-import dev.clockwise.router.internal.fleet.MovingKeys;
+import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.wire.internal.reply.RespConversions;

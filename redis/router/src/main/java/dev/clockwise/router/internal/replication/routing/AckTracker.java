@@ -5,7 +5,7 @@ import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.Membership;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.wire.internal.resp.Request;
 import io.netty.util.concurrent.Future;

@@ -5,7 +5,7 @@ import dev.clockwise.router.internal.connection.Call;
 import dev.clockwise.router.internal.connection.CallAttempt;
 import dev.clockwise.router.internal.connection.Failure;
 import dev.clockwise.router.internal.connection.NodeConnection;
-import dev.clockwise.router.internal.fleet.Membership;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.replication.Replicator;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

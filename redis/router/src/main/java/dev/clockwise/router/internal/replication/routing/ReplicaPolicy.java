@@ -5,12 +5,12 @@ import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.RouterError;
-import dev.clockwise.router.internal.fleet.Membership;
-import dev.clockwise.router.internal.fleet.RoutingTable;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.ReplicaSet;
 import dev.clockwise.router.internal.route.Route;
+import dev.clockwise.router.internal.table.RoutingTable;
 
 /**
  * The key policy of a replicated topology. A write goes to the key's primary if all of the key's replicas are reachable

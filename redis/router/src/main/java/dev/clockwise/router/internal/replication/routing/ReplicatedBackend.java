@@ -13,7 +13,7 @@ import dev.clockwise.router.internal.connection.Failure;
 import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.internal.fleet.FleetLoop;
-import dev.clockwise.router.internal.fleet.Membership;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.replication.KnownValue;
 import dev.clockwise.router.internal.replication.Replicator;
 import dev.clockwise.router.internal.route.RoutePlan;

@@ -2,8 +2,8 @@ package dev.clockwise.router.internal.replication.routing;
 
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.error.ErrorPrefix;
-import dev.clockwise.router.internal.fleet.Membership;
 import dev.clockwise.router.internal.membership.Holder;
+import dev.clockwise.router.internal.membership.Membership;
 import dev.clockwise.router.internal.replication.LargeKeyGuard;
 import dev.clockwise.router.internal.replication.Replicator;
 import dev.clockwise.router.internal.route.RefusedException;
