@@ -20,6 +20,17 @@ class BalanceCommandTest {
     private Path folder = Path.of("");
 
     @Test
+    void columnsAlignAfterWideAndCombiningCharacters() {
+        String longId = "缓".repeat(30);
+        List<String> rows = CommandRun.of("balance", "--nodes", "a,缓存一,캐시,ノード,e\u0301," + longId).lines().stream()
+                .filter(line -> line.matches("(a|缓|캐|ノ|e\u0301)\\S*  .*%.*"))
+                .map(line -> line.replaceAll("[缓存一캐시ノード]", "##").replace("\u0301", ""))
+                .toList();
+        assertThat(rows).hasSize(6).anyMatch(row -> row.startsWith("#".repeat(38) + "…"));
+        assertThat(rows.stream().map(row -> row.indexOf('%')).distinct()).hasSize(1);
+    }
+
+    @Test
     void jsonHasTheShapeThatScriptsRelyOn() {
         JsonNode json =
                 CommandRun.of("balance", "--nodes", "a,b=2.5,c=0", "--json").json();

@@ -10,6 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.internal.hash.HashedPart;
 import dev.clockwise.topology.internal.document.Member;
@@ -58,7 +59,7 @@ final class ExplainText {
         }
         printRow("rule", "the key belongs to " + explanation.rule());
         int idWidth = explanation.walk().stream()
-                .mapToInt(step -> Formatting.id(step.node()).length())
+                .mapToInt(step -> TextTable.width(Formatting.id(step.node())))
                 .max()
                 .orElse(0);
         for (int i = 0; i < explanation.walk().size(); i++) {
@@ -140,7 +141,7 @@ final class ExplainText {
         }
         String id = Formatting.id(step.node());
         text.append(id)
-                .append(" ".repeat(Math.max(0, width - id.length()) + 2))
+                .append(" ".repeat(Math.max(0, width - TextTable.width(id)) + 2))
                 .append(describeVerdict(step.verdict()));
         text.append("  (").append(step.name()).append(')');
         if (!step.beaten().isEmpty()) {

@@ -4,6 +4,7 @@ import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -12,6 +13,13 @@ public final class TextTable {
 
     private static final int MAX_COLUMN_WIDTH = 40;
     private static final int COLUMN_GAP = 2;
+
+    /** East Asian characters other than their halfwidth forms, and emoji. They occupy two cells. */
+    private static final Pattern WIDE = Pattern.compile("[\\p{IsHan}\\p{IsHangul}\\x{3000}-\\x{33ff}\\x{ff01}-\\x{ff60}"
+            + "\\x{ffe0}-\\x{ffe6}\\x{1f300}-\\x{1faff}&&[^\\x{ff61}-\\x{ffdc}\\p{Mn}]]");
+
+    private static final Pattern COMBINING = Pattern.compile("[\\p{Mn}\\p{Me}]");
+    private static final char FIRST_COMBINING_MARK = 0x300;
 
     private final List<String> headings;
     private final List<List<String>> rows = new ArrayList<>();
@@ -53,7 +61,7 @@ public final class TextTable {
                 .array("notes", notes, json::text);
     }
 
-    /** Returns the total width in characters. */
+    /** Returns the total width in terminal cells. */
     int width() {
         return IntStream.of(widths()).map(width -> width + COLUMN_GAP).sum() - COLUMN_GAP;
     }
@@ -98,7 +106,7 @@ public final class TextTable {
         StringBuilder line = new StringBuilder();
         for (int c = 0; c < cells.size(); c++) {
             boolean last = c == cells.size() - 1;
-            String cell = last ? cells.get(c) : Formatting.truncate(cells.get(c), Math.max(widths[c], 1));
+            String cell = last ? cells.get(c) : truncate(cells.get(c), Math.max(widths[c], 1));
             String pad = " ".repeat(Math.max(0, widths[c] - width(cell)));
             line.append(isRightAligned(c) ? pad + cell : last ? cell : cell + pad);
             line.append(last ? "" : " ".repeat(COLUMN_GAP));
@@ -106,7 +114,22 @@ public final class TextTable {
         return line.toString().stripTrailing();
     }
 
-    private static int width(String text) {
-        return text.codePointCount(0, text.length());
+    /** Shortens text to the given number of terminal cells, ending it with an ellipsis. */
+    private static String truncate(String text, int maxWidth) {
+        String shortened = Formatting.truncate(text, maxWidth);
+        for (int length = maxWidth - 1; width(shortened) > maxWidth; length--) {
+            shortened = Formatting.truncate(text, length);
+        }
+        return shortened;
+    }
+
+    /** Returns the number of terminal cells that the text occupies. */
+    public static int width(String text) {
+        int width = text.codePointCount(0, text.length());
+        return text.chars().allMatch(c -> c < FIRST_COMBINING_MARK)
+                ? width
+                : width
+                        + (int) (WIDE.matcher(text).results().count()
+                                - COMBINING.matcher(text).results().count());
     }
 }
