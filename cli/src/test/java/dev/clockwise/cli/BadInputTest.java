@@ -163,6 +163,7 @@ class BadInputTest {
     void aKeyBeyondTheLimitInAFileIsRefusedWithItsLine(String arguments) throws IOException {
         byte[] validLines = "key\n".repeat(200_000).getBytes(StandardCharsets.UTF_8);
         byte[] bytes = Arrays.copyOf(validLines, validLines.length + KeyReader.MAX_KEY_BYTES + 10);
+        Arrays.fill(bytes, validLines.length, bytes.length, (byte) 'k');
         bytes[bytes.length - 2] = '\n';
         Path keys = Files.write(folder.resolve("keys.txt"), bytes);
         CommandRun run = CommandRun.of((arguments + " --keys " + keys).split(" ", -1));

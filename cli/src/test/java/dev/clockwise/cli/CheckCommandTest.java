@@ -212,7 +212,7 @@ class CheckCommandTest {
         CommandRun run = CommandRun.of("check", "--nodes", "a,b", "--keys", log.toString());
         assertThat(run.text()).contains("\\x1b[31mred:").doesNotContain("\u001b");
         Files.write(log, new byte[] {(byte) 0xac, (byte) 0xed, '\n'});
-        assertThat(CommandRun.of("check", "--nodes", "a,b", "--keys", log.toString(), "--json")
+        assertThat(CommandRun.of("check", "--nodes", "a,b", "--keys", log.toString(), "--raw", "--json")
                         .json()
                         .get("keys")
                         .get("heaviestKeys")

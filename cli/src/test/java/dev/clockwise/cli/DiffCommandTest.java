@@ -230,7 +230,8 @@ class DiffCommandTest {
                 "--owners",
                 empty.toString());
         assertRefused(
-                "owners file " + empty + " contains no owners: each line must have a key, a tab and the key's owner",
+                "owners file " + empty
+                        + " contains no owners: each line must have a key, a tab or comma, and the key's owner",
                 "diff",
                 left,
                 "--owners",

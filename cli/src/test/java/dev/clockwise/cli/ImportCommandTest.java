@@ -323,8 +323,9 @@ class ImportCommandTest {
                                 + ":1:1: a document must be plain text, but contains the character U+0001: remove it, or write it as \\u0001 in double quotes\n");
         String text = writeFile("u.yml", "hello");
         assertThat(CommandRun.of("import", text).err())
-                .startsWith("clockwise import: " + text
-                        + ": unrecognized configuration format: set --format to one of redis-nodes, ");
+                .startsWith(
+                        "clockwise import: " + text
+                                + ": unrecognized configuration format: set --format if the file is one of these: the output of Redis");
     }
 
     @Test

@@ -70,7 +70,7 @@ class OwnerCommandTest {
     @Test
     void keysLongerThanABlockArePreserved() {
         byte[] key = new byte[1_000_000];
-        Arrays.fill(key, (byte) 0xfe);
+        Arrays.fill(key, (byte) 'k');
         byte[] input = Arrays.copyOf(key, key.length + 3);
         input[key.length] = '\n';
         input[key.length + 1] = 'x';

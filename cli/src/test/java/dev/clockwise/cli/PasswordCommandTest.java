@@ -59,7 +59,7 @@ class PasswordCommandTest {
     void invalidUtf8IsRejected() {
         CommandRun run = CommandRun.withInput(new byte[] {(byte) 0xff, '\n'}, "password");
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("must be valid UTF-8");
+        assertThat(run.err()).contains("line 1 is not UTF-8 text");
     }
 
     /** Runs without the launcher script, which normally tells the JVM which streams are terminals. */

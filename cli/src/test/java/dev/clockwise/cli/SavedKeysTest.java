@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -80,7 +81,7 @@ class SavedKeysTest {
     }
 
     @ParameterizedTest
-    @EnumSource(SavedForm.class)
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*WITHOUT_BOM")
     void everySubcommandReadsEveryFileFormat(SavedForm form) throws IOException {
         CommandRun owner = run("owner -t RING", form.encode(KEYS));
         assertThat(owner.text()).isEqualTo(OWNERS);
@@ -136,18 +137,16 @@ class SavedKeysTest {
 
     static Stream<Arguments> ambiguousLists() {
         return Stream.of(
-                Arguments.of(KEYS.replaceAll("(?m)^.+$", "\"$0\""), "40 of 40 keys are in quotes"),
-                Arguments.of(KEYS.replaceAll("(?m)^.+$", "'$0'"), "40 of 40 keys are in quotes"),
-                Arguments.of("1) \"k\"\n2) \"l\"\n", "2 of 2 keys are in quotes"),
-                Arguments.of(KEYS.replace(":7\n", ":7 \n"), "1 of 40 keys have leading or trailing whitespace"),
-                Arguments.of(
-                        KEYS.replace("café:7", "\u00a0café:7"), "1 of 40 keys have leading or trailing whitespace"),
-                Arguments.of(KEYS.replace(":7\n", ":7\r\n"), "1 of 40 lines end with CR"),
-                Arguments.of("k\rl\nm\n", "the first key contains a CR"),
-                Arguments.of("k\n\\x3dl\n", "1 of 2 keys contain an escape"),
-                Arguments.of("k\nl\nm\nn\no\0\n\0p\n", "2 of 6 keys start or end with a NUL byte"),
-                Arguments.of("k\n\"l,m\"\nn\n", "1 of 3 keys are in quotes"),
-                Arguments.of("k\n\u001b[01;31ml\u001b[m\n", "1 of 2 keys contain terminal color codes"),
+                Arguments.of(KEYS.replaceAll("(?m)^.+$", "\"$0\""), "is in quotes"),
+                Arguments.of(KEYS.replaceAll("(?m)^.+$", "'$0'"), "is in quotes"),
+                Arguments.of("1) \"k\"\n2) \"l\"\n", "is in quotes"),
+                Arguments.of(KEYS.replace(":37\n", ":37 \n"), "\"café:37 \" has leading or trailing whitespace"),
+                Arguments.of(KEYS.replace("café:37", "\u00a0café:37"), "has leading or trailing whitespace"),
+                Arguments.of("k\n\\x3dl\n", "contains an escape"),
+                Arguments.of(KEYS + "\"l,m\"\nn\n", "is in quotes"),
+                Arguments.of("k\n\u001b[01;31ml\u001b[m\n", "a color code"),
+                Arguments.of("Keys of March\n" + KEYS, "\"Keys of March\" looks like a title"),
+                Arguments.of("Report\nkey\n" + KEYS, "\"key\" looks like a title or header row"),
                 Arguments.of("k,\nl,\n", "several columns"),
                 Arguments.of("sep=,\nk\n", "several columns"),
                 Arguments.of("key,hits\nk,1\n", "several columns"),
@@ -173,6 +172,7 @@ class SavedKeysTest {
     @Test
     void headerRowIsSkippedUnlessItIsTheOnlyLine() {
         assertThat(run("owner -t RING", "\n\"key\"\n" + KEYS).text()).isEqualTo(OWNERS);
+        assertThat(run("owner -t RING", "Keys of March\n\nkey\n" + KEYS).text()).isEqualTo(OWNERS);
         CommandRun headerOnlyRun = run("owner -t RING", "key\n");
         assertThat(headerOnlyRun.text()).isEqualTo("key\t" + RING.owner("key").id() + "\n");
         assertThat(headerOnlyRun.err()).isEmpty();
@@ -195,7 +195,14 @@ class SavedKeysTest {
                 OWNERS.replaceAll("[^\t\n]+", "\"$0\""),
                 OWNERS.replace("\n", "\t\t\n") + "\t\t\t\n",
                 OWNERS.replace("\t", "\t ").replace("\n", "\u00a0\n"),
-                OWNERS.replaceAll("\t(.)", "\t\"$1,w\""));
+                OWNERS.replaceAll("\t(.)", "\t\"$1,w\""),
+                OWNERS.replace('\t', ','),
+                OWNERS.replace("\t", ", "),
+                OWNERS.replace('\t', ';'),
+                OWNERS.replace('\t', ',').replace("\n", ",,\r\n") + ",,,\r\n",
+                OWNERS.replaceAll("[^\t\n]+", "\"$0\"").replace('\t', ','),
+                OWNERS.replaceAll("\t(.)", ",\"$1,w\""),
+                OWNERS.replaceAll("\t(.)", ";$1,w"));
     }
 
     @ParameterizedTest
@@ -205,11 +212,51 @@ class SavedKeysTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Key\tOwner", "\"cache key\"\t\"server name\"", "user_id\tShard"})
+    @ValueSource(
+            strings = {"Key\tOwner", "\"cache key\"\t\"server name\"", "user_id\tShard", "Owners, March\n\nkey\towner"})
     void aHeaderRowOfOwnersIsSkippedWithAWarning(String header) {
-        CommandRun diff = run("diff RING --owners -", header + "\n" + OWNERS);
-        assertThat(diff.text()).contains("Identical: both sides agree on the owners of 40 keys");
-        assertThat(diff.err()).contains("as a header row");
+        for (char separator : "\t,;".toCharArray()) {
+            CommandRun diff = run("diff RING --owners -", (header + "\n" + OWNERS).replace('\t', separator));
+            assertThat(diff.text()).contains("Identical: both sides agree on the owners of 40 keys");
+            assertThat(diff.err()).contains("as a header row");
+        }
+    }
+
+    @Test
+    void csvKeysMayContainSeparatorsAndQuotes() {
+        String table = Stream.of("a,b", "c;d", "say \"hi\", twice", "e\"f")
+                .map(key -> "\"" + key.replace("\"", "\"\"") + "\","
+                        + RING.owner(key).id() + "\n")
+                .collect(Collectors.joining());
+        assertIdentical(
+                run("diff RING --owners -", table + OWNERS.replace('\t', ',').split("\n", 5)[4]));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b,x", "\"a,x", "a,\"x", "a\tx", "Total"})
+    void csvRowWithoutTwoColumnsIsRejected(String row) {
+        CommandRun diff = run("diff RING --owners -", OWNERS.replace('\t', ',') + row + "\n");
+        assertThat(diff.err()).contains("line 41: expected KEY, a comma and OWNER");
+        assertThat(diff.code()).isEqualTo(2);
+    }
+
+    @Test
+    void otherEncodingIsRejectedWithItsLineUnlessItIsRaw() {
+        byte[] windows1252 = "user:1\tx\r\ncafé:1\tx\r\n".getBytes(ISO_8859_1);
+        List<String> verbs = new ArrayList<>(List.of("owner -t RING", "diff RING --owners -"));
+        COUNTING_VERBS.forEach(verb -> verbs.add(verb + " -"));
+        for (String verb : verbs) {
+            CommandRun run = run(verb, windows1252);
+            assertThat(run.err())
+                    .as(verb)
+                    .contains("line 2 is not UTF-8 text", "--raw")
+                    .hasLineCount(1);
+            assertThat(run.code()).isEqualTo(2);
+            assertThat(run(verb, SavedForm.UTF_16LE_WITHOUT_BOM.encode("k\tx\n"))
+                            .err())
+                    .contains("line 1 is not UTF-8 text");
+            assertThat(run(verb + " --raw", windows1252).code()).as(verb).isLessThan(2);
+        }
     }
 
     @ParameterizedTest
@@ -229,15 +276,15 @@ class SavedKeysTest {
     @Test
     void ambiguousOwnersGetAWarning() {
         assertThat(run("diff RING --owners -", OWNERS + "\"a\"\"b\"\tx\n").err())
-                .contains("1 of 41 keys are in quotes");
+                .contains("is in quotes");
         assertThat(run("diff RING --owners -", "x\tk\n").err()).contains("put KEY before OWNER");
         assertThat(run("diff RING --owners -", OWNERS.replaceAll("(?m)^[^\t\n]+", "\"$0\""))
                         .err())
-                .contains("warning: standard input: 40 of 40 keys are in quotes");
+                .contains("warning: standard input: ", "is in quotes");
         assertThat(run("diff RING --owners -", OWNERS.replace("\n", "\tx\n")).err())
-                .contains("warning: standard input: 40 of 40 lines have more than two columns");
+                .contains("warning: standard input: ", "has several columns");
         assertThat(run("diff RING --owners -", OWNERS.replace("\t", " \t")).err())
-                .contains("warning: standard input: 40 of 40 keys have leading or trailing whitespace");
+                .contains("warning: standard input: ", "has leading or trailing whitespace");
     }
 
     @Test
@@ -259,10 +306,10 @@ class SavedKeysTest {
         String utf16Keys = new String(KEYS.replace("é", "e").getBytes(UTF_16LE), ISO_8859_1);
         assertThat(run("owner -t RING", ("user:1\r\nuser:2\r\n" + utf16Keys).getBytes(ISO_8859_1))
                         .err())
-                .contains("one encoding");
+                .contains("line 3 is not UTF-8 text");
         CommandRun runWithByteOrderMark =
                 run("owner -t RING", ("\377\376" + utf16Keys + "user:41\nuser:42\nuser:43\n").getBytes(ISO_8859_1));
-        assertThat(runWithByteOrderMark.err()).contains("invalid in that encoding");
+        assertThat(runWithByteOrderMark.err()).contains("line 41 is not UTF-16LE text");
         assertThat(runWithByteOrderMark.code()).isEqualTo(2);
         assertThat(run("owner -t RING", "\ufeff上海上海上海上海\n".getBytes(UTF_16LE)).text())
                 .startsWith("上海上海上海上海\t");
@@ -279,9 +326,9 @@ class SavedKeysTest {
     }
 
     @Test
-    void otherArchivesAreRefusedByName() throws IOException {
-        CommandRun run = runOnFile(COUNTING_VERBS.get(0), "PK\003\004 and so on".getBytes(UTF_8));
-        assertThat(run.err()).contains("a zip archive or a spreadsheet");
+    void otherArchivesAreRefused() throws IOException {
+        CommandRun run = runOnFile(COUNTING_VERBS.get(0), "PK\003\004\024\0 and so on".getBytes(UTF_8));
+        assertThat(run.err()).contains("save the file as plain text");
         assertThat(run.code()).isEqualTo(2);
     }
 }

@@ -55,7 +55,7 @@ class TabSeparatedTest {
             assertThat(run.text()).isEqualTo("é\\x1b[2J\\xc2\\x9b\\xe2\\x80\\xae\tn\n");
         }
         byte[] keys = "a\u001b[2J\n\u009bb\n".getBytes(ISO_8859_1);
-        assertThat(CommandRun.onScreen(new ByteArrayInputStream(keys), "owner", "--nodes", "n")
+        assertThat(CommandRun.onScreen(new ByteArrayInputStream(keys), "owner", "--nodes", "n", "--raw")
                         .text())
                 .isEqualTo("a\\x1b[2J\tn\n\\x9bb\tn\n");
     }

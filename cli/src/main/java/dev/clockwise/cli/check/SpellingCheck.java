@@ -1,8 +1,8 @@
 package dev.clockwise.cli.check;
 
 import dev.clockwise.Node;
-import dev.clockwise.cli.keys.Whitespace;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Whitespace;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -64,8 +64,9 @@ public final class DiffCommand extends ReportCommand {
     @Option(
             names = "--owners",
             paramLabel = "FILE",
-            description = "Compare LEFT with the owners recorded from another program, one KEY<TAB>OWNER per"
-                    + " line (- for standard input). If they differ, search for a dialect that matches them.")
+            description =
+                    "Compare LEFT with the owners recorded from another program, one KEY<TAB>OWNER or"
+                            + " KEY,OWNER per line (- for standard input). If they differ, search for a dialect that matches them.")
     private @Nullable Path ownersFile;
 
     @Option(

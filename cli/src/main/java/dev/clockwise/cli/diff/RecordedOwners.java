@@ -48,8 +48,8 @@ final class RecordedOwners {
         OwnerFileReader.read(
                 source, terminal, id -> placement.topology().node(id).isPresent(), recorded::add);
         if (recorded.keys.isEmpty()) {
-            throw new CliException(
-                    recorded.name + " contains no owners: each line must have a key, a tab and the key's owner");
+            throw new CliException(recorded.name
+                    + " contains no owners: each line must have a key, a tab or comma, and the key's owner");
         }
         return recorded;
     }

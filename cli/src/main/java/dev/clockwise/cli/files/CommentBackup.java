@@ -1,6 +1,7 @@
 package dev.clockwise.cli.files;
 
 import dev.clockwise.topology.internal.document.DocumentFile;
+import dev.clockwise.topology.internal.document.DocumentText;
 import dev.clockwise.topology.internal.file.DurableRename;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -24,7 +25,7 @@ public final class CommentBackup {
      */
     public static @Nullable Path create(Path file, long version) throws IOException {
         byte[] text = DocumentFile.read(file);
-        if (!COMMENT.matcher(DocumentFile.text(text, file.toString())).find()) {
+        if (!COMMENT.matcher(DocumentText.decode(text, file.toString())).find()) {
             return null;
         }
         String name = file.getFileName() + ".version-" + version;

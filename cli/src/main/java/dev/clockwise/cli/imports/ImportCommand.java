@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -129,7 +131,11 @@ public final class ImportCommand implements Callable<Integer> {
         }
         return Configuration.parse(content, name)
                 .orElseThrow(() -> new DocumentException(
-                        name, "unrecognized configuration format: set --format to one of " + Format.names()));
+                        name,
+                        "unrecognized configuration format: set --format if the file is one of these: "
+                                + Stream.of(Format.values())
+                                        .map(Format::description)
+                                        .collect(Collectors.joining("; "))));
     }
 
     private static CliException unknownFormat(String formatName) {

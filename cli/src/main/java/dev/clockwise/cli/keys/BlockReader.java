@@ -15,13 +15,20 @@ final class BlockReader {
     }
 
     private final InputStream in;
+    private final boolean waitsForFullBlocks;
     private byte[] partialLine = new byte[0];
     private int partialLineLength;
     private long nextBlockNumber;
     private boolean ended;
 
-    BlockReader(InputStream in) {
+    /**
+     * Creates a reader.
+     *
+     * @param waitsForFullBlocks whether to fill each block, instead of returning lines as soon as they arrive
+     */
+    BlockReader(InputStream in, boolean waitsForFullBlocks) {
         this.in = in;
+        this.waitsForFullBlocks = waitsForFullBlocks;
     }
 
     /** Fills the block with one or more complete lines. Returns false at the end of the stream. */
@@ -37,8 +44,8 @@ final class BlockReader {
                 throw new LineTooLongException();
             }
             int searched = block.length();
-            int read = block.read(in);
-            if (read < 0) {
+            int read = block.read(in, waitsForFullBlocks);
+            if (read <= 0) {
                 return block.length() > 0;
             }
             int end = Newlines.afterLast(block.bytes(), searched, block.length());

@@ -1,5 +1,7 @@
 package dev.clockwise.cli.keys;
 
+import java.util.function.IntPredicate;
+
 /**
  * A reusable view of consecutive keys in a block of lines. Valid only during the callback that receives it. Not
  * thread-safe.
@@ -39,7 +41,8 @@ public final class KeyBatch {
         bytes = key;
         blockNumber = block;
         count = 1;
-        set(0, 0, key.length);
+        starts[0] = 0;
+        ends[0] = key.length;
     }
 
     /** Returns whether the line is the last line of the input and lacks a newline. */
@@ -47,14 +50,16 @@ public final class KeyBatch {
         return ends[line] == limit;
     }
 
-    /** Overwrites an already processed entry with the given byte range. Used to filter the batch in place. */
-    void set(int index, int from, int to) {
-        starts[index] = from;
-        ends[index] = to;
-    }
-
-    void truncate(int newCount) {
-        count = newCount;
+    /** Keeps only the lines whose index passes the test. */
+    void retain(IntPredicate test) {
+        int kept = 0;
+        for (int i = 0; i < count; i++) {
+            if (test.test(i)) {
+                starts[kept] = starts[i];
+                ends[kept++] = ends[i];
+            }
+        }
+        count = kept;
     }
 
     /** Returns the sequence number of the input block that contains these keys. */

@@ -41,14 +41,15 @@ final class KeyBlock {
     }
 
     /**
-     * Appends bytes from the stream, growing the buffer if needed. Returns the number of bytes read, or -1 at the end
-     * of the stream.
+     * Appends bytes from the stream, growing the buffer if needed. Returns the number of bytes read, which is not
+     * positive at the end of the stream.
      */
-    int read(InputStream in) throws IOException {
+    int read(InputStream in, boolean untilFull) throws IOException {
         if (length == bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.min(2 * length, maxLineBytes));
         }
-        int read = in.read(bytes, length, bytes.length - length);
+        int space = bytes.length - length;
+        int read = untilFull ? in.readNBytes(bytes, length, space) : in.read(bytes, length, space);
         length += Math.max(read, 0);
         return read;
     }

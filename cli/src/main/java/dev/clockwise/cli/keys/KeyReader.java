@@ -10,12 +10,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Reads keys from a file or standard input, one per line. A key can contain arbitrary bytes, and the final newline is
- * optional. Unless the source is raw, the text encoding and line endings are normalized. Memory per sink is bounded by
- * the block size and the longest line. A MONITOR log is read as the keys of its commands.
+ * Reads keys from a file or standard input, one per line. The final newline is optional. A raw source can contain
+ * arbitrary bytes, and any other must be text that {@link TextDecoder} accepts. Memory per sink is bounded by the block
+ * size and the longest line. A MONITOR log is read as the keys of its commands.
  */
 public final class KeyReader {
 
@@ -80,12 +80,13 @@ public final class KeyReader {
         return read(source, terminal, List.of(sink));
     }
 
-    /**
-     * Passes every line to {@code sink}, including blank lines and trailing CRs. The text is decoded unless the source
-     * is raw.
-     */
+    /** Passes every line to {@code sink}, including blank ones. The text is decoded unless the source is raw. */
     static void readLines(KeySource source, String name, Terminal terminal, Sink sink) {
-        forEach(source, name, terminal, () -> {}, text -> text, List.of(sink));
+        forEach(source, name, terminal, sink, List.of(sink));
+    }
+
+    static void warn(String name, Terminal terminal, List<String> warnings) {
+        warnings.forEach(warning -> terminal.warn("warning: " + name + ": " + warning));
     }
 
     /** Returns the number of counting threads to use on this machine. */
@@ -116,57 +117,47 @@ public final class KeyReader {
 
     private static long read(KeySource source, Terminal terminal, List<? extends BatchSink> sinks) {
         String name = source.name(INPUT_KIND);
-        Runnable onIdle = sinks.get(0)::onIdle;
-        HashTagWarning hashTags = source.hashTags();
-        List<BatchSink> inspectingSinks = sinks.stream()
-                .<BatchSink>map(sink -> batch -> {
-                    hashTags.acceptBatch(batch);
-                    sink.acceptBatch(batch);
-                })
-                .toList();
-        if (source.raw()) {
-            long keys = forEach(source, name, terminal, onIdle, text -> text, inspectingSinks);
-            hashTags.report(terminal);
-            return keys;
+        KeyLineFilter filter = new KeyLineFilter();
+        LongAdder keys = new LongAdder();
+        List<BatchSink> lineSinks = new ArrayList<>();
+        for (BatchSink sink : sinks) {
+            BatchSink keySink = batch -> {
+                keys.add(batch.count());
+                source.hashTags().acceptBatch(batch);
+                sink.acceptBatch(batch);
+            };
+            lineSinks.add(source.raw() ? keySink : lines -> filter.filter(lines, keySink));
         }
-        FormatDetector format = new FormatDetector();
-        boolean interactive = sinks.get(0).isInteractive();
-        List<KeyLineFilter> filters = inspectingSinks.stream()
-                .map(sink -> new KeyLineFilter(sink, format))
-                .toList();
+        Runnable printWarnings = () -> {
+            warn(name, terminal, filter.warnings());
+            source.hashTags().report(terminal);
+        };
         try {
-            forEach(source, name, terminal, onIdle, text -> format.inspect(text, interactive), filters);
+            forEach(source, name, terminal, sinks.get(0), lineSinks);
         } catch (Output.BrokenPipeException e) {
-            KeyLineFilter.mergeWarnings(filters)
-                    .report(name, terminal, format, hashTags); // the warnings also apply to the output already printed
+            printWarnings.run(); // they also apply to the output already printed
             throw e;
         }
-        InputWarnings warnings = KeyLineFilter.mergeWarnings(filters);
-        warnings.report(name, terminal, format, hashTags);
-        return warnings.keyCount();
+        printWarnings.run();
+        return keys.sum();
     }
 
-    private static long forEach(
-            KeySource source,
-            String name,
-            Terminal terminal,
-            Runnable onIdle,
-            UnaryOperator<InputStream> inspector,
-            List<? extends BatchSink> sinks) {
+    /** Passes each line to one of {@code sinks}. {@code consumer} determines how promptly that happens. */
+    private static void forEach(
+            KeySource source, String name, Terminal terminal, BatchSink consumer, List<? extends BatchSink> sinks) {
         try (InputStream file = source.open(name, terminal);
                 ByteProgress progress = new ByteProgress(terminal, "reading keys", source.size());
-                InputStream progressStream = new ProgressInputStream(file, onIdle, progress::advance);
-                InputStream text = source.raw() ? progressStream : TextDecoder.open(progressStream)) {
-            return forEach(
-                    new BlockReader(source.raw() ? text : inspector.apply(CarriageReturnFilter.wrapIfNeeded(text))),
-                    name,
-                    sinks);
+                InputStream bytes = new ProgressInputStream(file, consumer::onIdle, progress::advance);
+                InputStream lines = source.raw() ? bytes : TextDecoder.open(bytes)) {
+            forEach(new BlockReader(lines, !source.raw() && !consumer.isInteractive()), name, sinks);
+        } catch (TextDecoder.NotTextException e) {
+            throw new CliException(name + ", " + e.getMessage() + ", or add --raw if the keys are binary", e);
         } catch (IOException e) {
             throw new CliException(name + " could not be read: " + DocumentFile.reason(e), e);
         }
     }
 
-    private static long forEach(BlockReader reader, String name, List<? extends BatchSink> sinks) throws IOException {
+    private static void forEach(BlockReader reader, String name, List<? extends BatchSink> sinks) throws IOException {
         KeyWorkers workers = new KeyWorkers(reader, BLOCK_BYTES, MAX_KEY_BYTES + 1);
         try {
             workers.run(sinks);
@@ -176,6 +167,5 @@ public final class KeyReader {
                             + " bytes: check that the file has one key per line",
                     e);
         }
-        return workers.lines();
     }
 }

@@ -58,7 +58,7 @@ public record KeySource(Path file, boolean raw, HashTagWarning hashTags) {
         try (InputStream bytes = isStandardInput() ? terminal.in().claim("the log") : Files.newInputStream(file);
                 ByteProgress progress = new ByteProgress(terminal, "reading the log", size());
                 InputStream text = TextDecoder.open(new ProgressInputStream(bytes, () -> {}, progress::advance))) {
-            MonitorLogReader.read(CarriageReturnFilter.wrapIfNeeded(text), traffic);
+            MonitorLogReader.read(text, traffic);
         } catch (IOException e) {
             throw new CliException(name("log") + " could not be read: " + DocumentFile.reason(e), e);
         }

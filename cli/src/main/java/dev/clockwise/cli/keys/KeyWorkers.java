@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distributes the blocks of a stream to several sinks, one thread per sink. Each thread reads the next block when it
- * finishes the previous one, so a sink receives a subset of the blocks in input order and holds one block at a time. A
- * single sink runs on the calling thread and receives all blocks.
+ * finishes the previous one, so a sink receives a subset of the blocks in input order and holds one block at a time. The
+ * first sink runs on the calling thread, and finishes the first block before the others start.
  */
 final class KeyWorkers {
 
@@ -45,12 +45,11 @@ final class KeyWorkers {
     void run(List<? extends KeyReader.BatchSink> sinks) throws IOException {
         List<Thread> threads = new ArrayList<>();
         for (KeyReader.BatchSink sink : sinks.subList(1, sinks.size())) {
-            Thread thread = new Thread(() -> work(sink), "clockwise-keys-" + threads.size());
+            Thread thread = new Thread(() -> work(sink, () -> {}), "clockwise-keys-" + threads.size());
             thread.setDaemon(true);
             threads.add(thread);
         }
-        threads.forEach(Thread::start);
-        work(sinks.get(0));
+        work(sinks.get(0), () -> threads.forEach(Thread::start));
         threads.forEach(KeyWorkers::joinUninterruptibly);
         Throwable thrown = failure.get();
         if (thrown instanceof UncheckedIOException ioError) {
@@ -62,12 +61,15 @@ final class KeyWorkers {
         }
     }
 
-    private void work(KeyReader.BatchSink sink) {
+    private void work(KeyReader.BatchSink sink, Runnable afterFirstBlock) {
         try {
             KeyBlock block = new KeyBlock(blockSize, maxLineBytes);
             KeyBatch batch = new KeyBatch();
             while (failure.get() == null && reader.read(block)) {
                 lines.addAndGet(block.forEach(batch, sink));
+                if (block.number() == 0) {
+                    afterFirstBlock.run();
+                }
             }
         } catch (IOException e) {
             failure.compareAndSet(null, new UncheckedIOException(e));

@@ -6,26 +6,36 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.internal.text.Formatting;
-import java.util.Arrays;
+import dev.clockwise.topology.internal.text.Whitespace;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Reads a file of tab-separated keys and owners, as printed by {@code clockwise owner} or saved by a spreadsheet. */
+/** Reads a table of keys and owners, as printed by {@code clockwise owner} or saved by a spreadsheet. */
 public final class OwnerFileReader {
 
     public static final String INPUT_KIND = "owners file";
 
-    private static final Pattern HEADER = Pattern.compile("(?i)" + columnTitleRegex("key|name|keyname|id") + "\t *"
-            + columnTitleRegex("owner|node|server|host|hostname|shard|backend|address|instance"));
+    private static final Pattern HEADER = Pattern.compile("(?i)" + columnTitleRegex("key|name|keyname|id") + "[\t,;] *"
+            + columnTitleRegex("owner|node|server|host|hostname|shard|backend|address|instance") + "[\t,; ]*");
+
+    private static final int MAX_HEADER_LENGTH = 200;
 
     private final KeySource source;
     private final Predicate<String> isNodeId;
     private final BiConsumer<byte[], String> sink;
-    private final InputWarnings warnings = new InputWarnings();
+    private final KeySyntaxWarning syntaxWarning = new KeySyntaxWarning();
+    private final List<String> warnings = new ArrayList<>();
+
+    /** The first lines, which are held back until the header row and the separator are known. */
+    private final List<String> head = new ArrayList<>();
+
+    private @Nullable OwnerRowFormat format;
     private long lineNumber;
-    private long linesWithExtraColumns;
-    private boolean sawFirstLine;
+    private long rows;
 
     private OwnerFileReader(KeySource source, Predicate<String> isNodeId, BiConsumer<byte[], String> sink) {
         this.source = source;
@@ -45,101 +55,98 @@ public final class OwnerFileReader {
      */
     public static void read(
             KeySource source, Terminal terminal, Predicate<String> isNodeId, BiConsumer<byte[], String> sink) {
+        String name = source.name(INPUT_KIND);
         OwnerFileReader reader = new OwnerFileReader(source, isNodeId, sink);
-        KeyReader.readLines(source, source.name(INPUT_KIND), terminal, reader::parseLine);
-        if (reader.linesWithExtraColumns > 0) {
-            reader.warnings.add(reader.warnings.formatOutOfTotal(reader.linesWithExtraColumns)
-                    + " lines have more than two columns, and all columns but the last are read as the key: keep"
-                    + " only KEY and OWNER");
+        KeyReader.readLines(source, name, terminal, reader::acceptLine);
+        if (reader.format == null) {
+            reader.parseHead();
         }
-
-        reader.warnings.report(source.name(INPUT_KIND), terminal);
+        reader.syntaxWarning.text().ifPresent(reader.warnings::add);
+        KeyReader.warn(name, terminal, reader.warnings);
     }
 
-    private void parseLine(byte[] bytes, int offset, int length) {
-        lineNumber++;
-        boolean raw = source.raw();
-        int from = raw ? offset : KeyLineFilter.contentStart(bytes, offset, offset + length);
-        int to = raw ? offset + length : KeyLineFilter.contentEnd(bytes, from, offset + length);
-        if (!raw && KeyLineFilter.isBlank(bytes, from, to)) {
+    /** Takes a line with one character for each byte, because a raw key need not be UTF-8. */
+    private void acceptLine(byte[] bytes, int offset, int length) {
+        String line = new String(bytes, offset, length, ISO_8859_1);
+        if (format != null) {
+            parseRow(line, format);
             return;
         }
-        while (!raw && bytes[to - 1] == '\t') {
-            to--; // skip trailing empty spreadsheet columns
+        head.add(line);
+        if (head.size() == KeyLineFilter.HEAD_LINES) {
+            parseHead();
         }
-        int tab = lastTab(bytes, from, to);
-        String field = tab < from ? "" : Whitespace.strip(new String(bytes, tab + 1, to - tab - 1, UTF_8));
-        if (field.isEmpty()) {
-            throw new CliException(source.name(INPUT_KIND) + ", line " + lineNumber
-                    + ": expected KEY, a tab and OWNER (was \""
-                    + Formatting.truncate(Formatting.key(bytes, from, Math.min(offset + length - from, 400)), 60)
-                    + "\"): use the output format of clockwise owner");
-        }
-        String verbatim = new String(bytes, tab + 1, to - tab - 1, UTF_8);
-        String owner = parseOwner(verbatim, field);
-        boolean first = !sawFirstLine;
-        sawFirstLine = true;
-        if (raw) {
-            sink.accept(Arrays.copyOfRange(bytes, from, tab), owner);
-        } else if (!first
-                || isNodeId.test(owner)
-                || !HEADER.matcher(new String(bytes, from, Math.min(to - from, 200), UTF_8))
-                        .matches()) {
-            byte[] key = parseKey(bytes, from, tab, isQuoted(field));
-            if (warnings.keyCount() == 1 && !isNodeId.test(owner) && isNodeId.test(new String(key, UTF_8))) {
-                warnings.add("the columns appear to be swapped: put KEY before OWNER");
+    }
+
+    private void parseHead() {
+        OwnerRowFormat detected = source.raw() ? OwnerRowFormat.TSV : OwnerRowFormat.of(head);
+        format = detected;
+        int start = 0;
+        for (int i = 0; i < head.size() && !source.raw(); i++) {
+            List<String> cells = detected.split(head.get(i));
+            if (cells.size() == 2 && isNodeId.test(parseOwner(cells.get(1)))) {
+                break;
             }
+            if (head.get(i).length() <= MAX_HEADER_LENGTH
+                    && HEADER.matcher(head.get(i)).matches()) {
+                start = i + 1;
+                warnings.add(KeyLineFilter.describeHeader(head.subList(0, start)));
+                break;
+            }
+        }
+        lineNumber = start;
+        head.subList(start, head.size()).forEach(line -> parseRow(line, detected));
+    }
+
+    private void parseRow(String line, OwnerRowFormat rowFormat) {
+        lineNumber++;
+        List<String> cells = source.raw() ? OwnerRowFormat.splitAtLastTab(line) : rowFormat.split(line);
+        if (!source.raw()
+                && cells.stream()
+                        .allMatch(cell -> Whitespace.strip(decode(cell)).isEmpty())) {
+            return;
+        }
+        if (cells.size() != 2 || Whitespace.strip(decode(cells.get(1))).isEmpty()) {
+            byte[] start = line.substring(0, Math.min(line.length(), 400)).getBytes(ISO_8859_1);
+            throw new CliException(source.name(INPUT_KIND) + ", line " + lineNumber + ": expected KEY, " + rowFormat
+                    + " and OWNER (was \"" + Formatting.truncate(Formatting.key(start, 0, start.length), 60)
+                    + "\"): keep only these two columns, and remove any other rows");
+        }
+        byte[] key = cells.get(0).getBytes(ISO_8859_1);
+        String owner = parseOwner(cells.get(1));
+        if (source.raw()) {
             sink.accept(key, owner);
-        } else {
-            warnings.add("skipped " + Formatting.quoted(new String(bytes, from, to - from, UTF_8))
-                    + " as a header row: remove that line");
+            return;
         }
+        if (rows++ == 0 && !isNodeId.test(owner) && isNodeId.test(decode(cells.get(0)))) {
+            warnings.add("the columns appear to be swapped: put KEY before OWNER");
+        }
+        if (cells.get(0).contains("\t")) {
+            syntaxWarning.warn(
+                    decode(cells.get(0)), "has several columns, but is read as one key: keep only KEY and OWNER");
+        }
+        syntaxWarning.inspectEnds(key, 0, key.length);
+        sink.accept(TsvEscaping.unescape(key, 0, key.length), owner);
     }
 
-    private static int lastTab(byte[] bytes, int from, int to) {
-        int tab = to - 1;
-        while (tab >= from && bytes[tab] != '\t') {
-            tab--;
-        }
-        return tab;
-    }
-
-    /**
-     * Decodes the key field. Quotes are removed only if the owner is quoted too, as in spreadsheet output; otherwise
-     * they may be part of the key.
-     */
-    private byte[] parseKey(byte[] bytes, int from, int to, boolean quotedOwner) {
-        byte[] field = Arrays.copyOfRange(bytes, from, to);
-        if (quotedOwner) {
-            field = unquoted(new String(field, ISO_8859_1)).getBytes(ISO_8859_1);
-        }
-        warnings.inspect(field, 0, field.length);
-        linesWithExtraColumns += lastTab(field, 0, field.length) >= 0 ? 1 : 0;
-        return TsvEscaping.unescape(field, 0, field.length);
+    private static String decode(String cell) {
+        return new String(cell.getBytes(ISO_8859_1), UTF_8);
     }
 
     /**
      * Returns the first owner in a comma-separated list. Also accepts node ids with unescaped commas or whitespace,
      * which other programs may write.
      */
-    private String parseOwner(String verbatim, String stripped) {
-        String list = unquoted(stripped);
-        int comma = list.indexOf(',');
+    private String parseOwner(String cell) {
+        String verbatim = decode(cell);
+        int comma = verbatim.indexOf(',');
         if (comma < 0 && Whitespace.isPadded(verbatim) && isNodeId.test(verbatim)) {
             return verbatim; // the padding is part of the id
         }
-        byte[] field =
-                Whitespace.strip(comma > 0 ? list.substring(0, comma) : list).getBytes(UTF_8);
+        byte[] field = Whitespace.strip(comma > 0 ? verbatim.substring(0, comma) : verbatim)
+                .getBytes(UTF_8);
         String first = new String(TsvEscaping.unescape(field, 0, field.length), UTF_8);
         boolean isUnescapedId = isNodeId.test(verbatim) && !isNodeId.test(first);
         return isUnescapedId || first.isEmpty() ? verbatim : first;
-    }
-
-    private static boolean isQuoted(String field) {
-        return field.length() > 1 && field.startsWith("\"") && field.endsWith("\"");
-    }
-
-    private static String unquoted(String field) {
-        return isQuoted(field) ? field.substring(1, field.length() - 1).replace("\"\"", "\"") : field;
     }
 }

@@ -17,7 +17,7 @@ public enum TsvEscaping {
     RAW,
     /** Escaping for files and pipes. */
     FILE,
-    /** Also escapes terminal control characters and invalid UTF-8. */
+    /** Also escapes terminal control characters. */
     SCREEN;
 
     private static final HexFormat HEX = HexFormat.of();
@@ -26,7 +26,7 @@ public enum TsvEscaping {
         return screen ? SCREEN : raw ? RAW : FILE;
     }
 
-    /** Returns true if the key definitely needs no escaping. Does not allocate. */
+    /** Returns true if the key definitely needs no escaping. Does not allocate for ASCII. */
     public boolean needsNoEscaping(byte[] bytes, int offset, int length) {
         if (this == RAW || length == 0) {
             return true;
@@ -35,12 +35,14 @@ public enum TsvEscaping {
         if (this == SCREEN || hasUnsafeStart(bytes, offset, end) || bytes[end - 1] == ' ') {
             return false;
         }
+        int allBits = 0;
         for (int i = offset; i < end; i++) {
             if ((bytes[i] & 0xff) <= '\r' || bytes[i] == '\\') {
                 return false;
             }
+            allBits |= bytes[i];
         }
-        return true;
+        return allBits >= 0 || new String(bytes, offset, length, UTF_8).indexOf('\ufffd') < 0;
     }
 
     /** Returns the escaped key. */
@@ -58,8 +60,10 @@ public enum TsvEscaping {
         ByteArrayOutputStream field = new ByteArrayOutputStream();
         for (int index = 0; index < value.length; ) {
             byte b = value[index];
-            int size = this == SCREEN ? utf8Length(value, index) : 1;
-            boolean mustEscape = b == '\t'
+            int size = utf8Length(value, index);
+            boolean isNotText = b == 0 || (b < 0 && size == 1);
+            boolean mustEscape = isNotText
+                    || b == '\t'
                     || b == '\n'
                     || b == '\r'
                     || (escapeCommas && b == ',')
@@ -67,9 +71,6 @@ public enum TsvEscaping {
                     || (index == 0 && hasUnsafeStart(value, 0, value.length))
                     || (index == value.length - 1 && b == ' ')
                     || (this == SCREEN && !isPrintable(value, index, size));
-            if (index == 0 && KeyLineFilter.contentStart(value, 0, value.length) > 0) {
-                size = 3;
-            }
             for (int end = index + size; index < end; index++) {
                 if (mustEscape) {
                     field.writeBytes(("\\x" + HEX.toHexDigits(value[index])).getBytes(UTF_8));
@@ -94,7 +95,14 @@ public enum TsvEscaping {
                 }
             }
         }
-        return first == '=' || first == '"' || first == ' ' || KeyLineFilter.contentStart(bytes, from, to) > from;
+        return first == '=' || first == '"' || first == ' ' || startsWithByteOrderMark(bytes, from, to);
+    }
+
+    private static boolean startsWithByteOrderMark(byte[] bytes, int from, int to) {
+        return to - from >= 3
+                && bytes[from] == (byte) 0xef
+                && bytes[from + 1] == (byte) 0xbb
+                && bytes[from + 2] == (byte) 0xbf;
     }
 
     /** Returns the length of the UTF-8 sequence at the index, or 1 if it is invalid. */
@@ -115,7 +123,7 @@ public enum TsvEscaping {
         return Formatting.escape(character).equals(character);
     }
 
-    static boolean isEscape(byte[] bytes, int index, int to) {
+    private static boolean isEscape(byte[] bytes, int index, int to) {
         return index + 3 < to
                 && bytes[index] == '\\'
                 && bytes[index + 1] == 'x'

@@ -3,9 +3,9 @@
  * line. Internally, {@code BlockReader} splits the input into blocks of complete lines, {@code KeyWorkers} distributes
  * the blocks to threads, and keys are delivered as byte ranges in a {@code KeyBatch}.
  *
- * <p>Unless the {@code KeySource} is raw, {@code KeyLineFilter} cleans up the lines and {@code InputWarnings} reports
- * suspicious input. {@code TsvEscaping} escapes keys and ids for tab-separated output, which {@code OwnerFileReader}
- * can read back. {@code FormatDetector} recognizes other file formats, and {@code MonitorLogFilter} reads MONITOR logs.
+ * <p>Unless the {@code KeySource} is raw, {@code KeyLineFilter} selects the keys among the lines, with
+ * {@code MonitorLogFilter} for MONITOR logs, and {@code KeySyntaxWarning} reports suspicious ones. {@code TsvEscaping}
+ * escapes keys and ids for tab-separated output, which {@code OwnerFileReader} can read back.
  */
 @NullMarked
 package dev.clockwise.cli.keys;

@@ -5,13 +5,11 @@ import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.topology.internal.text.TextDecoder;
-import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
@@ -33,7 +31,8 @@ import picocli.CommandLine.Command;
         })
 public final class PasswordCommand implements Callable<Integer> {
 
-    private static final int MAX_LINE_BYTES = 8192;
+    /** Bounds the input. {@link PasswordHash} rejects a password of this length. */
+    private static final int MAX_LINE_CHARS = 8192;
 
     private final Terminal terminal;
 
@@ -42,7 +41,7 @@ public final class PasswordCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         Console console = terminal.stdinIsTty() ? Terminal.console() : null;
         if (terminal.stdinIsTty() && console == null) {
             throw new CliException(
@@ -71,26 +70,17 @@ public final class PasswordCommand implements Callable<Integer> {
         return password;
     }
 
-    private char[] readFromStdin() throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        InputStream in = TextDecoder.open(terminal.in());
-        for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
-            line.write(next);
-            if (line.size() > MAX_LINE_BYTES) {
-                throw new CliException("the password must be at most 1024 characters");
+    private char[] readFromStdin() {
+        CharBuffer line = CharBuffer.allocate(MAX_LINE_CHARS);
+        try (Reader text = new InputStreamReader(TextDecoder.open(terminal.in()), StandardCharsets.UTF_8)) {
+            for (int next = text.read(); next >= 0 && next != '\n' && line.hasRemaining(); next = text.read()) {
+                line.put((char) next);
             }
-        }
-        byte[] bytes = line.toByteArray();
-        int length = bytes.length > 0 && bytes[bytes.length - 1] == '\r' ? bytes.length - 1 : bytes.length;
-        try {
-            CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, length));
-            char[] password = new char[text.remaining()];
-            text.get(password);
-            return password;
-        } catch (CharacterCodingException e) {
-            throw new CliException("the password must be valid UTF-8", e);
+            return Arrays.copyOf(line.array(), line.position());
+        } catch (IOException e) {
+            throw new CliException("the password could not be read: " + e.getMessage(), e);
         } finally {
-            Arrays.fill(bytes, (byte) 0);
+            Arrays.fill(line.array(), '\0');
         }
     }
 }

@@ -74,7 +74,7 @@ class KeyWorkersTest {
     }
 
     private static KeyWorkers workers(InputStream in, int blockSize) {
-        return new KeyWorkers(new BlockReader(in), blockSize, MAX_KEY_BYTES + 1);
+        return new KeyWorkers(new BlockReader(in, false), blockSize, MAX_KEY_BYTES + 1);
     }
 
     private static List<RecordingSink> sinks(int count) {

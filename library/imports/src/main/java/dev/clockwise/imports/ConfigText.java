@@ -5,7 +5,7 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.internal.document.ForeignDocument;
 import dev.clockwise.topology.internal.document.Place;
 import dev.clockwise.topology.internal.document.Value;
-import dev.clockwise.topology.internal.text.TextDecoder;
+import dev.clockwise.topology.internal.text.Whitespace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -32,9 +32,8 @@ record ConfigText(String name, String text, List<String> lines, boolean hadNoBre
             Pattern.compile("[\\s{]*+\"?clockwise\"?\\s*:\\s*\"?[0-9].*");
 
     static ConfigText of(String name, byte[] bytes) {
-        // Concatenated files can have byte order marks in the middle.
-        String decoded = ForeignDocument.text(bytes, name).replace("\n\ufeff", "\n");
-        String text = TextDecoder.withPlainSpaces(decoded);
+        String decoded = ForeignDocument.text(bytes, name);
+        String text = Whitespace.withPlainSpaces(decoded);
         return of(name, text, !text.equals(decoded));
     }
 

@@ -38,10 +38,10 @@ public record Configuration(String name, List<Pool> pools) {
 
     /**
      * Parses a configuration, detecting its format, or returns empty if the format is unknown. The content may be
-     * UTF-16, gzip-compressed, surrounded by shell prompts, or embedded in a Kubernetes manifest.
+     * UTF-16 with a byte order mark, gzip-compressed, surrounded by shell prompts, or embedded in a Kubernetes manifest.
      *
      * @param name the name to use in error messages
-     * @throws DocumentException if the content is malformed, or is recognized as something other than a configuration
+     * @throws DocumentException if the content is malformed, empty or a Clockwise document
      */
     public static Optional<Configuration> parse(byte[] content, String name) {
         return ConfigurationReader.read(ConfigText.of(name, content), null)

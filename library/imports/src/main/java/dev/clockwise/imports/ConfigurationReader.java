@@ -22,23 +22,18 @@ final class ConfigurationReader {
     /**
      * Returns the pools in a file, or empty if no format is given and none is detected.
      *
-     * @throws DocumentException if the file is malformed, or is recognized as something other than a configuration
+     * @throws DocumentException if the file is malformed, empty or a Clockwise document
      */
     static Optional<List<Pool>> read(ConfigText file, @Nullable Format explicitFormat) {
         Transcript transcript = Transcript.of(file);
         ConfigText source = transcript.source();
-        MistakenInput.rejectKubectlDescribe(source);
-        try {
-            List<Manifest.Entry> entries = Manifest.entries(source);
-            Optional<List<Pool>> pools = entries.isEmpty()
-                    ? readUnwrapped(source, explicitFormat)
-                    : Optional.of(readManifest(source, entries, explicitFormat));
-            pools.ifPresent(
-                    poolList -> poolList.forEach(pool -> transcript.skipped().forEach(pool::skipLine)));
-            return pools;
-        } catch (DocumentException e) {
-            throw MistakenInput.refineTemplateError(source, e);
-        }
+        List<Manifest.Entry> entries = Manifest.entries(source);
+        Optional<List<Pool>> pools = entries.isEmpty()
+                ? readUnwrapped(source, explicitFormat)
+                : Optional.of(readManifest(source, entries, explicitFormat));
+        pools.ifPresent(
+                poolList -> poolList.forEach(pool -> transcript.skipped().forEach(pool::skipLine)));
+        return pools;
     }
 
     /** Detects the format of a file or, for a manifest, of its first configuration. */
@@ -49,11 +44,18 @@ final class ConfigurationReader {
     }
 
     private static Optional<List<Pool>> readUnwrapped(ConfigText source, @Nullable Format explicitFormat) {
-        Optional<Format> detected = Format.detect(source);
-        if (detected.isEmpty()) {
-            MistakenInput.rejectIfRecognized(source);
+        if (source.text().isBlank()) {
+            throw new DocumentException(
+                    source.name(),
+                    "has no text, apart from any prompts and messages: check the command that produced it");
         }
-        return Optional.ofNullable(explicitFormat).or(() -> detected).map(format -> importPools(source, format));
+        if (source.isClockwiseDocument()) {
+            throw new DocumentException(
+                    source.name(), "is already a topology document: use it with -t, without import");
+        }
+        return Optional.ofNullable(explicitFormat)
+                .or(() -> Format.detect(source))
+                .map(format -> importPools(source, format));
     }
 
     private static List<Pool> importPools(ConfigText source, Format format) {
@@ -80,7 +82,7 @@ final class ConfigurationReader {
         }
         Map<Pool, Manifest.Entry> pools = new LinkedHashMap<>();
         for (Manifest.Entry entry : chosen) {
-            importEntry(source, entry, explicitFormat, chosen.size() == 1).forEach(pool -> pools.put(pool, entry));
+            importEntry(entry, explicitFormat, chosen.size() == 1).forEach(pool -> pools.put(pool, entry));
         }
         Map<String, Long> nameCounts =
                 pools.keySet().stream().collect(Collectors.groupingBy(Pool::name, Collectors.counting()));
@@ -102,8 +104,7 @@ final class ConfigurationReader {
      * Imports one manifest entry. Unless it is the only entry, a failure becomes a pool without a topology so that the
      * others can still be imported.
      */
-    private static List<Pool> importEntry(
-            ConfigText source, Manifest.Entry entry, @Nullable Format explicitFormat, boolean isOnlyEntry) {
+    private static List<Pool> importEntry(Manifest.Entry entry, @Nullable Format explicitFormat, boolean isOnlyEntry) {
         try {
             List<Pool> pools =
                     readUnwrapped(entry.positionedText().get(), explicitFormat).orElseThrow();
@@ -124,9 +125,7 @@ final class ConfigurationReader {
                 throw e;
             }
             Pool failedPool = new Pool(entry.name(), entry.location());
-            failedPool.markUnsupported(
-                    entry.location(),
-                    String.valueOf(MistakenInput.refineTemplateError(source, e).getMessage()));
+            failedPool.markUnsupported(entry.location(), String.valueOf(e.getMessage()));
             return List.of(failedPool);
         }
     }

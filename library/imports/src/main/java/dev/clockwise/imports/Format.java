@@ -13,7 +13,7 @@ public enum Format {
     /** The output of Cassandra's {@code nodetool ring}. */
     CASSANDRA_RING("the output of Cassandra's nodetool ring"),
     /** The upstream blocks of nginx. */
-    NGINX("nginx upstream blocks"),
+    NGINX("nginx upstream blocks, as nginx -T prints them"),
     /** The backends of HAProxy. */
     HAPROXY("HAProxy backends"),
     /** An mcrouter JSON configuration. */

@@ -51,41 +51,22 @@ class ImportDiagnosticsTest {
             upstream u { server 0.0.0.1; balancer_by_lua_block { } } ¦ "balancer_by_lua_block" is not imported
             upstream u { sticky cookie s; server 192.0.2.1; }        ¦ "sticky" binds sessions
             upstream u { consistent_hash $uri; server 192.0.2.1; }   ¦ belongs to Tengine or a third-party module
-            http {~  include conf.d/*.conf;~}                        ¦ import the output of nginx -T
-            Datacenter: a~Status=Up/Down~UN 192.0.2.1 1 GiB 16 ? r1  ¦ nodetool status, which has no tokens: import the output of nodetool ring
-            TokenRange:~  TokenRange(start_token:1, end_token:2)     ¦ nodetool describering
-            Gossip active          : true                            ¦ nodetool info
-            /192.0.2.1~  STATUS:18:NORMAL,-5                         ¦ nodetool without the ring
             $ kubectl exec pod -- cat it~~                           ¦ has no text, apart from any prompts
-            Datacenter: a~192.0.2.1 r1 Up Normal 1 GiB ? 5           ¦ lacks the table header
             in conf on main~upstream u { hash $uri; server 192.0.2.1; } ¦ t:1:1: the "in" statement must end with ; or { before "upstream" in line 2
-            num_tokens: 16                                           ¦ is cassandra.yaml
-            cluster_state:ok                                         ¦ CLUSTER INFO, which lists no nodes: import the output of redis-cli cluster nodes
-            1) 1) (integer) 0~   3) "0123456789012345678901234567890123456789" ¦ CLUSTER SLOTS
-            slots~0~id~0123456789012345678901234567890123456789~replication-offset ¦ CLUSTER SHARDS
-            M: 0123456789012345678901234567890123456789 192.0.2.1:7000 ¦ redis-cli --cluster
-            redis_version:7.2.4                                      ¦ output of INFO
-            port 7000~cluster-enabled yes                            ¦ is redis.conf
-            redis> cluster nodes~(error) NOAUTH Authentication required. ¦ a Redis error reply
-            ~# pxname,svname,qcur                                    ¦ show stat
-            1~# be_id be_name srv_id                                 ¦ show servers state
-            frontend web~ bind :80                                   ¦ HAProxy configuration without servers
             backend b~ balance uri~ server a 192.0.2.1:80~\u200bserver b 192.0.2.2:80 ¦ t:4:1: a keyword must be made of ASCII
-            backend b~ balance uri~{% for h in hosts %}~ server a 192.0.2.1:80 ¦ t:3:1: this is a template
-            kv::192.0.2.1:80::health_flags::healthy                  ¦ /clusters page of Envoy
+            backend b~ balance uri~{% for h in hosts %}~ server a 192.0.2.1:80 ¦ t:3:1: a keyword must be made of ASCII
             dynamic_resources: { cds_config: { ads: {} } }           ¦ the clusters come from cds_config
             cluster_name: kv~endpoints: [ { lb_endpoints: [] } ]     ¦ the EDS endpoint list
             clusters: [ { name: a, lb_policy: MAGLEV, hosts: [] } ]  ¦ the v2 API
             clusters: [ { name: a, lb_policy: CLUSTER_PROVIDED, cluster_type: { name: envoy.clusters.redis } } ] ¦ the endpoints form a Redis Cluster
-            {"service":"nutcracker", "source":"lb"}                  ¦ twemproxy statistics
             p:~  dyn_listen: 0.0.0.0:8101~  servers:~  - kv:1:1      ¦ belongs to Dynomite
             image: x~proxy:~  config:~    p:~      servers:~      - kv:1:1 ¦ under "proxy.config"
             {"pools": "@import(pools.json)"}                         ¦ macros are not supported
             {"pools": {"p": {"servers": "@import(p.json)"}}}         ¦ come from a macro
             apiVersion: v1~kind: Service                             ¦ has no ConfigMap with data
             apiVersion: v1~kind: Secret~data: { a.yml: cDo= }        ¦ none of its entries has a known format (a.yml)
-            apiVersion: v1~kind: ConfigMap~metadata:~  name: {{ .Release.Name }} ¦ t:4:9: this is a template
-            Name: edge~Namespace: shop~Data~====~a.yml:~----~p:~  servers:~  - kv:1:1 ¦ kubectl describe
+            apiVersion: v1~kind: ConfigMap~metadata:~  name: {{ .Release.Name }} ¦ t:4:10: the name of a field must be text
+            Name: edge~Namespace: shop~Data~====~a.yml:~----~p:~  servers:~  - kv:1:1 ¦ t:4:1: not valid YAML
             """)
     void unsupportedInputIsRejectedWithSpecificReason(String text, String cause) {
         assertThatThrownBy(() -> Samples.pool(text.replace('~', '\n')).topology())
@@ -93,11 +74,31 @@ class ImportDiagnosticsTest {
                 .hasMessageContaining(cause);
     }
 
-    @Test
-    void mistakenInputIsDiagnosedEvenWithExplicitFormat() {
-        byte[] status = "Datacenter: a\nStatus=Up/Down\n".getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> Configuration.parse(status, "t", Format.CASSANDRA_RING))
-                .hasMessageContaining("nodetool status");
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
+            http {~  include conf.d/*.conf;~}
+            Datacenter: a~Status=Up/Down~UN 192.0.2.1 1 GiB 16 ? r1
+            TokenRange:~  TokenRange(start_token:1, end_token:2)
+            Gossip active          : true
+            /192.0.2.1~  STATUS:18:NORMAL,-5
+            Datacenter: a~192.0.2.1 r1 Up Normal 1 GiB ? 5
+            num_tokens: 16
+            cluster_state:ok
+            1) 1) (integer) 0~   3) "0123456789012345678901234567890123456789"
+            slots~0~id~0123456789012345678901234567890123456789~replication-offset
+            M: 0123456789012345678901234567890123456789 192.0.2.1:7000
+            redis_version:7.2.4
+            port 7000~cluster-enabled yes
+            redis> cluster nodes~(error) NOAUTH Authentication required.
+            ~# pxname,svname,qcur
+            1~# be_id be_name srv_id
+            frontend web~ bind :80
+            kv::192.0.2.1:80::health_flags::healthy
+            {"service":"nutcracker", "source":"lb"}
+            """)
+    void otherFileOfASupportedSystemIsNotTakenForAConfiguration(String text) {
+        assertThat(Configuration.parse(text.replace('~', '\n').getBytes(StandardCharsets.UTF_8), "t"))
+                .isEmpty();
     }
 
     @ParameterizedTest

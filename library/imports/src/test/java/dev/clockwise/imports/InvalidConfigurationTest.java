@@ -63,8 +63,7 @@ class InvalidConfigurationTest {
     @Test
     void binaryInputIsRejectedAtFirstInvalidByte() {
         assertThatThrownBy(() -> Samples.ofText("a\nb\0c"))
-                .hasMessage(
-                        "t:2:2: a document must be plain text, but contains the character U+0000: remove it, or write it as \\u0000 in double quotes");
+                .hasMessage("t: cannot be read: line 2 is not UTF-8 text: save the file as plain text in UTF-8");
         assertThatThrownBy(() -> Samples.ofText("\u007fELF\u0002"))
                 .hasMessage(
                         "t:1:1: a document must be plain text, but contains the character U+007F: remove it, or write it as \\u007f in double quotes");
@@ -72,7 +71,7 @@ class InvalidConfigurationTest {
 
     @Test
     void lineBreakInNameIsEscaped() {
-        assertThatThrownBy(() -> ConfigText.of("a\nb", new byte[] {0})).hasMessageStartingWith("a\\x0ab:1:1: ");
+        assertThatThrownBy(() -> ConfigText.of("a\nb", new byte[] {1})).hasMessageStartingWith("a\\x0ab:1:1: ");
         assertThat(Samples.ofText("\ufeffa: 1").text()).isEqualTo("a: 1");
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.clockwise.Node;
 import dev.clockwise.testkit.SavedForm;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -13,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each importer reads a configuration the same, however it was saved, copied or wrapped. */
 @Tag("cpu-bound")
@@ -22,6 +22,9 @@ class SavedFormsTest {
     private static final String CONFIG_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: edge\ndata:\n";
 
     private static final String TWEMPROXY = "baskets:\n  redis: true\n  servers:\n    - 192.0.2.1:6379:1 one\n";
+
+    private static final EnumSet<SavedForm> WITHOUT_BOM =
+            EnumSet.of(SavedForm.UTF_16LE_WITHOUT_BOM, SavedForm.UTF_16BE_WITHOUT_BOM);
 
     static List<String> all() {
         return Samples.ALL;
@@ -54,7 +57,7 @@ class SavedFormsTest {
     @MethodSource("all")
     @Tag("long")
     void encodingsAndLineEndsChangeNothing(String name) {
-        for (SavedForm form : SavedForm.values()) {
+        for (SavedForm form : EnumSet.complementOf(WITHOUT_BOM)) {
             assertThat(summarize(Samples.read(form.encode(Samples.text(name)))))
                     .as("%s", form)
                     .isEqualTo(originalSummary(name));
@@ -69,13 +72,9 @@ class SavedFormsTest {
         List<String> topologies = originalSummary(name).stream()
                 .map(pool -> pool.replaceFirst(" \\d+$", ""))
                 .toList();
-        for (byte[] savedBytes : List.of(
-                text.replace(' ', '\u00a0').getBytes(StandardCharsets.UTF_8),
-                text.replace(' ', '\u00a0').getBytes(StandardCharsets.ISO_8859_1))) {
-            assertThat(summarize(Samples.read(savedBytes)))
-                    .map(pool -> pool.replaceFirst(" \\d+$", ""))
-                    .isEqualTo(topologies);
-        }
+        assertThat(summarize(Samples.read(text.replace(' ', '\u00a0'))))
+                .map(pool -> pool.replaceFirst(" \\d+$", ""))
+                .isEqualTo(topologies);
     }
 
     @Test
@@ -95,27 +94,13 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void invalidUtf8InCommentIsIgnored(String name) {
-        String text = (name.endsWith(".json") ? "//" : "#") + " größer\n" + Samples.text(name);
-        assertThat(summarize(Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))))
-                .isEqualTo(originalSummary(name));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "p:\n  servers:\n  - 192.0.2.1:1:1 café\n",
-                "upstream p { hash $uri consistent; server café:1; }",
-                "backend p\n balance uri\n server café 192.0.2.1:1",
-                "{\"pools\": {\"p\": {\"servers\": [\"café:1\"]}}}",
-                "name: p\nlb_policy: MAGLEV\nload_assignment: {endpoints: [{lb_endpoints: [{endpoint: {address: {pipe: {path: /café}}}}]}]}",
-                "Datacenter: p\nAddress Rack Token\ncafé r Up Normal 1 KB ? -5"
-            })
-    void invalidUtf8InNameIsRejected(String text) {
-        assertThatThrownBy(() -> Samples.read(text.getBytes(StandardCharsets.ISO_8859_1))
-                        .pool("p")
-                        .topology())
-                .hasMessageEndingWith("has a byte that is not UTF-8: save the file in UTF-8");
+    void otherEncodingIsRejectedWithItsLine(String name) {
+        String text = Samples.text(name);
+        assertThatThrownBy(() -> Samples.read(("\n# größer\n" + text).getBytes(StandardCharsets.ISO_8859_1)))
+                .hasMessage("t: cannot be read: line 2 is not UTF-8 text: save the file as plain text in UTF-8");
+        for (SavedForm form : WITHOUT_BOM) {
+            assertThatThrownBy(() -> Samples.read(form.encode(text))).hasMessageContaining("is not UTF-8 text");
+        }
     }
 
     @ParameterizedTest
@@ -218,9 +203,9 @@ class SavedFormsTest {
 
     @ParameterizedTest
     @MethodSource("all")
-    void ansiColorsAreIgnored(String name) {
-        String coloredText = "\u001b[01;32m" + Samples.text(name).replace("\n", "\u001b[0m\u001b[K\n");
-        assertThat(summarize(Samples.read(coloredText))).isEqualTo(originalSummary(name));
+    void ansiColorsAreRejected(String name) {
+        assertThatThrownBy(() -> Samples.read("\u001b[01;32m" + Samples.text(name)))
+                .hasMessageStartingWith("t:1:1: a document must be plain text, but contains the character U+001B");
     }
 
     @Test
@@ -245,7 +230,7 @@ class SavedFormsTest {
                     .hasMessageContaining("at most 200000 servers (had 200001)");
         }
         assertThatThrownBy(() -> Samples.read("\n".repeat(1_000_001))).hasMessageContaining("at most 1000000 lines");
-        assertThatThrownBy(() -> Samples.read(SavedForm.gzip(new byte[65 << 20])))
+        assertThatThrownBy(() -> Samples.read(SavedForm.GZIP.encode("x".repeat(65 << 20))))
                 .hasMessageContaining("at most 67108864 bytes");
         assertThatThrownBy(() -> Samples.read((CONFIG_MAP + "  a: b\n---\n").repeat(1001)))
                 .hasMessageContaining("at most 1000 ConfigMaps");

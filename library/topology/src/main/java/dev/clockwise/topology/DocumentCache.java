@@ -4,7 +4,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.internal.document.DocumentFile;
+import dev.clockwise.topology.internal.document.DocumentText;
 import dev.clockwise.topology.internal.file.TruncationDetector;
 import dev.clockwise.topology.internal.store.Store;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ final class DocumentCache {
     /** Detects the format, falling back to YAML so that a corrupt document can still be replaced. */
     private static DocumentFormat formatOf(byte[] document) {
         try {
-            return DocumentFormat.of(DocumentFile.text(document, "the current document"));
+            return DocumentFormat.of(DocumentText.decode(document, "the current document"));
         } catch (DocumentException e) {
             return DocumentFormat.YAML;
         }

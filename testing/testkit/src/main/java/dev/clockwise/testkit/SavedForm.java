@@ -13,7 +13,7 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * The encodings and line endings in which users save text files. Every file reader must treat all of them like
- * {@link #CLEAN}.
+ * {@link #CLEAN}, except that only Clockwise's own documents may be UTF-16 without a byte order mark.
  */
 public enum SavedForm {
     CLEAN,

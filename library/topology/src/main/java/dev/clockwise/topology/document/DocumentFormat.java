@@ -1,6 +1,6 @@
 package dev.clockwise.topology.document;
 
-import dev.clockwise.topology.internal.text.TextDecoder;
+import dev.clockwise.topology.internal.text.Whitespace;
 
 /** The syntax of a topology document. Both formats have the same fields. */
 public enum DocumentFormat {
@@ -15,7 +15,7 @@ public enum DocumentFormat {
     public static DocumentFormat of(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (c != ' ' && c != '\n' && c != '\r' && c != '\t' && c != '\ufeff' && !TextDecoder.isNoBreakSpace(c)) {
+            if (c != ' ' && c != '\n' && c != '\r' && c != '\t' && c != '\ufeff' && !Whitespace.isNoBreakSpace(c)) {
                 return c == '{' ? JSON : YAML;
             }
         }

@@ -56,15 +56,6 @@ public final class DocumentFile {
         }
     }
 
-    /**
-     * Decompresses and decodes a document, normalizing line endings to {@code \n}.
-     *
-     * @throws DocumentException if the document is too large or corrupt
-     */
-    public static String text(byte[] bytes, String name) {
-        return DocumentText.decode(bytes, name);
-    }
-
     /** Returns a human-readable description of an I/O failure, without the file's path. */
     public static String reason(IOException problem) {
         if (problem instanceof NoSuchFileException) {

@@ -3,23 +3,56 @@ package dev.clockwise.topology.internal.document;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.text.TextDecoder;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Decodes document bytes and rejects content that is not valid text. */
 public final class DocumentText {
 
+    /** Stands for invalid UTF-8 in decoded text. It is a noncharacter, which no document may contain. */
+    static final char INVALID_BYTES = '\uffff';
+
     private DocumentText() {}
 
+    /**
+     * Decodes a Clockwise document, with {@code \n} as line ending. Stores and their histories keep hand-written
+     * documents unchanged, so this accepts two things that {@link TextDecoder#decode} rejects: UTF-16 without a byte
+     * order mark, and invalid UTF-8, which the parser allows only in comments.
+     *
+     * @throws DocumentException if the document is too large or corrupt
+     */
     public static String decode(byte[] bytes, String name) {
         if (bytes.length > TopologyDocument.MAX_BYTES) {
             throw tooLargeError(name, bytes.length);
         }
-        try {
-            return TextDecoder.decode(bytes, TopologyDocument.MAX_BYTES);
+        try (BufferedInputStream in = TextDecoder.decompress(new ByteArrayInputStream(bytes))) {
+            Optional<Charset> declared = TextDecoder.readByteOrderMark(in);
+            byte[] content = TextDecoder.readAtMost(in, TopologyDocument.MAX_BYTES);
+            String text = declared.orElseGet(() -> charsetWithoutMark(content))
+                    .newDecoder()
+                    .onMalformedInput(CodingErrorAction.REPLACE)
+                    .replaceWith(String.valueOf(INVALID_BYTES))
+                    .decode(ByteBuffer.wrap(content))
+                    .toString();
+            return text.replace("\r\r\n", "\n").replace("\r\n", "\n").replace('\r', '\n');
         } catch (IOException e) {
             throw new DocumentException(name, "cannot be read: " + e.getMessage());
         }
+    }
+
+    /** Applies section 5.2 of YAML 1.2: a document starts with ASCII, so a zero among the first bytes means UTF-16. */
+    private static Charset charsetWithoutMark(byte[] content) {
+        if (content.length < 2 || (content[0] == 0) == (content[1] == 0)) {
+            return StandardCharsets.UTF_8;
+        }
+        return content[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
     }
 
     public static DocumentException tooLargeError(String name, long length) {
@@ -40,10 +73,9 @@ public final class DocumentText {
             if (!isAllowedChar(text, i)) {
                 int c = text.charAt(i);
                 Place location = locationAfter(text.substring(0, i), name);
-                if (TextDecoder.isInvalidByte(c)) {
-                    throw location.error("a document must be in UTF-8 (byte "
-                            + TextDecoder.firstInvalidByte(Character.toString(c))
-                                    .orElseThrow() + " is invalid): save it in that encoding");
+                if (c == INVALID_BYTES) {
+                    throw location.error(
+                            "a document must be in UTF-8 (the bytes here are invalid): save it in that encoding");
                 }
                 throw location.error(String.format(
                         Locale.ROOT,

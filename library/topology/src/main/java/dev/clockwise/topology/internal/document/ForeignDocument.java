@@ -2,8 +2,9 @@ package dev.clockwise.topology.internal.document;
 
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
+import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.text.TextDecoder;
-import java.util.regex.Pattern;
+import java.io.IOException;
 
 /**
  * Parses another system's YAML or JSON into a {@link Value}. Parsing is more lenient than for Clockwise documents: YAML
@@ -14,35 +15,22 @@ public final class ForeignDocument {
 
     private static final int MAX_DEPTH = 100;
 
-    private static final Pattern ANSI_COLOR = Pattern.compile("\\e\\[[0-9;]*+[mK]");
-
     private ForeignDocument() {}
 
     /**
-     * Decodes a file in any encoding that {@link TextDecoder} supports, and strips ANSI color codes. Invalid UTF-8
-     * bytes are tolerated because they may be in a comment: 0xa0 becomes a no-break space, as in Latin-1, and all
-     * others become U+FFFD.
+     * Decodes a file with {@link TextDecoder}.
      *
      * @param name the document name to use in error messages
-     * @throws DocumentException if the file is corrupt, is too large or contains a control character
+     * @throws DocumentException if the file is not text, is too large or contains a control character
      */
     public static String text(byte[] bytes, String name) {
-        String text = DocumentText.decode(bytes, name);
-        if (TextDecoder.firstInvalidByte(text).isPresent()) {
-            StringBuilder replaced = new StringBuilder(text.length());
-            text.codePoints().map(ForeignDocument::replaceInvalidByte).forEach(replaced::appendCodePoint);
-            text = replaced.toString();
+        try {
+            String text = TextDecoder.decode(bytes, TopologyDocument.MAX_BYTES);
+            DocumentText.requireText(text, name);
+            return text;
+        } catch (IOException e) {
+            throw new DocumentException(name, "cannot be read: " + e.getMessage(), e);
         }
-        text = ANSI_COLOR.matcher(text).replaceAll("");
-        DocumentText.requireText(text, name);
-        return text;
-    }
-
-    private static int replaceInvalidByte(int codePoint) {
-        if (!TextDecoder.isInvalidByte(codePoint)) {
-            return codePoint;
-        }
-        return (codePoint & 0xff) == 0xa0 ? 0xa0 : 0xfffd;
     }
 
     /**

@@ -1,6 +1,6 @@
 package dev.clockwise.topology.internal.document;
 
-import dev.clockwise.topology.internal.text.TextDecoder;
+import dev.clockwise.topology.internal.text.Whitespace;
 import java.util.BitSet;
 import java.util.function.IntPredicate;
 import org.snakeyaml.engine.v2.exceptions.Mark;
@@ -11,6 +11,7 @@ import org.snakeyaml.engine.v2.scanner.Scanner;
 /**
  * Replaces tabs, no-break spaces and invalid bytes that would cause a parse error. Only characters between tokens or in
  * comments are replaced, so names, values, and line and column numbers are preserved. JSON is scanned as YAML.
+ * Stores and their histories contain such documents, because they keep hand-written ones unchanged.
  */
 final class SeparatorNormalizer {
 
@@ -45,12 +46,12 @@ final class SeparatorNormalizer {
 
     /** Replaces no-break spaces between tokens with ordinary spaces. */
     static String withoutNoBreakSpaces(String text) {
-        return replaceOutsideTokens(text, find(text, TextDecoder::isNoBreakSpace), ' ');
+        return replaceOutsideTokens(text, find(text, Whitespace::isNoBreakSpace), ' ');
     }
 
     /** Replaces invalid UTF-8 bytes in comments with underscores. */
     static String withoutInvalidBytes(String text) {
-        return replaceOutsideTokens(text, find(text, TextDecoder::isInvalidByte), '_');
+        return replaceOutsideTokens(text, find(text, c -> c == DocumentText.INVALID_BYTES), '_');
     }
 
     private static BitSet find(String text, IntPredicate predicate) {
@@ -92,7 +93,8 @@ final class SeparatorNormalizer {
 
     /** Replaces tabs and invalid bytes, which would otherwise stop the scanner. */
     private static String makeScannable(String text) {
-        return replaceAt(replaceAt(text, separatingTabs(text), ' '), find(text, TextDecoder::isInvalidByte), '_');
+        return replaceAt(
+                replaceAt(text, separatingTabs(text), ' '), find(text, c -> c == DocumentText.INVALID_BYTES), '_');
     }
 
     private static String replaceAt(String text, BitSet positions, char replacement) {

@@ -6,7 +6,7 @@ import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.internal.document.DocumentFile;
+import dev.clockwise.topology.internal.document.DocumentText;
 
 /**
  * Rejects YAML files that appear truncated. A truncated YAML list still parses, whereas truncated JSON never does.
@@ -27,7 +27,7 @@ public final class TruncationDetector {
     public static Revision parse(byte[] bytes, String file, int currentNodeCount) {
         Revision revision = TopologyDocument.parseRevision(bytes, file);
         boolean endsAtBlockBoundary = bytes.length % BLOCK_BYTES == 0;
-        String text = DocumentFile.text(bytes, file);
+        String text = DocumentText.decode(bytes, file);
         boolean endsMidLine =
                 !text.endsWith("\n") && revision.topology().nodes().size() < currentNodeCount;
         if ((endsAtBlockBoundary || endsMidLine) && DocumentFormat.of(text) == DocumentFormat.YAML) {

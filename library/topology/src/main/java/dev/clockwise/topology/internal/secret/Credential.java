@@ -43,11 +43,16 @@ public final class Credential<T> extends Reloadable<T> {
     }
 
     private static String readPassword(Path file) throws IOException {
-        String line = TextDecoder.decode(read(file), MAX_FILE_BYTES)
-                .lines()
-                .findFirst()
-                .orElse("");
-        if (line.isBlank() || line.codePoints().anyMatch(c -> c == 0 || TextDecoder.isInvalidByte(c))) {
+        String line;
+        try {
+            line = TextDecoder.decode(read(file), MAX_FILE_BYTES)
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+        } catch (TextDecoder.NotTextException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
+        if (line.isBlank()) {
             throw new IOException(file + " contains no password: put it in the first line, as UTF-8 text");
         }
         return line;

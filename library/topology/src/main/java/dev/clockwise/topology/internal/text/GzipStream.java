@@ -42,6 +42,12 @@ final class GzipStream extends GZIPInputStream {
         }
     }
 
+    /** Returns 0, so that a buffer passes on what it has before it meets the end of truncated data. */
+    @Override
+    public int available() {
+        return 0;
+    }
+
     private static IOException corruptDataError(IOException cause) {
         return new IOException("the gzip data is corrupt or truncated: copy or compress it again", cause);
     }

@@ -2,43 +2,41 @@ package dev.clockwise.topology.internal.text;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CharsetEncoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
-/** Transcodes a stream from another encoding to UTF-8. Not thread-safe. */
+/**
+ * The stream behind {@link TextDecoder#open}. It calls the decoder itself, because a {@code Reader} does not tell where
+ * its input is invalid. Not thread-safe.
+ */
 final class Utf8Stream extends InputStream {
 
-    private static final int BUFFER_CHARS = 1 << 13;
+    private static final int BUFFER_BYTES = 1 << 16;
 
-    /**
-     * The threshold for detecting ASCII text appended to a UTF-16 file: the minimum number of consecutive characters
-     * that each look like two ASCII bytes. The run must also contain two line breaks.
-     */
-    private static final int MIN_ASCII_RUN = 6;
-
-    private final Reader reader;
-    private final Charset charset;
+    private final InputStream in;
+    private final CharsetDecoder decoder;
     private final CharsetEncoder encoder = StandardCharsets.UTF_8.newEncoder();
-    private final CharBuffer chars = CharBuffer.allocate(BUFFER_CHARS);
-    private final ByteBuffer bytes = ByteBuffer.allocate(3 * BUFFER_CHARS).flip();
+    private final ByteBuffer input = ByteBuffer.allocate(BUFFER_BYTES);
+    private final CharBuffer text = CharBuffer.allocate(BUFFER_BYTES);
+    private final ByteBuffer output = ByteBuffer.allocate(2 * BUFFER_BYTES).flip();
 
-    private int asciiRunLength;
-    private int lineEndsInRun;
+    private long line = 1;
+    private char lastChar = '\n';
+    private boolean ended;
 
     Utf8Stream(InputStream in, Charset charset) {
-        this.reader = new InputStreamReader(in, charset.newDecoder());
-        this.charset = charset;
+        this.in = in;
+        this.decoder = charset.newDecoder();
     }
 
     @Override
     public int read() throws IOException {
-        return fill() ? bytes.get() & 0xff : -1;
+        return fill() ? output.get() & 0xff : -1;
     }
 
     @Override
@@ -46,67 +44,61 @@ final class Utf8Stream extends InputStream {
         if (length > 0 && !fill()) {
             return -1;
         }
-        int count = Math.min(length, bytes.remaining());
-        bytes.get(destination, offset, count);
+        int count = Math.min(length, output.remaining());
+        output.get(destination, offset, count);
         return count;
     }
 
-    /**
-     * Refills the byte buffer and returns whether data is available. An incomplete surrogate pair stays in
-     * {@code chars} for the next call.
-     */
+    /** Refills the output if it is empty, and returns whether it has data. */
     private boolean fill() throws IOException {
-        try {
-            while (!bytes.hasRemaining() && reader.read(chars) >= 0) {
-                rejectAppendedAscii(chars.flip());
-                var result = encoder.encode(chars, bytes.clear(), false);
-                if (result.isError()) {
-                    result.throwException();
-                }
-                chars.compact();
-                bytes.flip();
+        while (!output.hasRemaining() && !ended) {
+            int read = in.read(input.array(), input.position(), input.remaining());
+            ended = read < 0;
+            input.position(input.position() + Math.max(read, 0)).flip();
+            CoderResult result = decoder.decode(input, text.clear(), ended);
+            input.compact();
+            text.flip().limit(normalizeLines(text.array(), text.limit()));
+            if (result.isError() || (ended && endsWithOneByteNewline())) {
+                throw new TextDecoder.NotTextException(line, decoder.charset());
             }
-        } catch (CharacterCodingException e) {
-            throw new IOException(
-                    "the input starts as " + charset
-                            + " but later contains bytes that are invalid in that encoding: save it as UTF-8",
-                    e);
+            encoder.encode(text, output.clear(), false);
+            output.flip();
         }
-        return bytes.hasRemaining();
+        return output.hasRemaining();
     }
 
     /**
-     * Detects ASCII appended to a UTF-16 file, which would otherwise decode without error, mostly to Chinese
-     * characters.
+     * Counts the lines, converts their endings, and removes the byte order marks of concatenated files. Returns the new
+     * length.
      */
-    private void rejectAppendedAscii(CharBuffer text) throws CharacterCodingException {
-        for (int i = 0; i < text.limit(); i++) {
-            char c = text.get(i);
-            if (isAsciiText(c >> 8) && isAsciiText(c & 0xff)) {
-                asciiRunLength += c >> 8 == '\n' ? 0 : 1;
-                // Genuine UTF-16 can contain 0x0a too: as the high byte of Gurmukhi letters and as the low byte of 上.
-                lineEndsInRun += (c >> 8 == '\n' || (c & 0xff) == '\n') && c != '上' ? 1 : 0;
-            } else {
-                asciiRunLength = 0;
-                lineEndsInRun = 0;
+    private int normalizeLines(char[] chars, int length) throws IOException {
+        int kept = 0;
+        char previous = lastChar;
+        for (int i = 0; i < length; i++) {
+            char c = chars[i];
+            if (c > '\r' && c != '\ufeff') {
+                chars[kept++] = c;
+            } else if (c == '\r' || (c == '\n' && previous != '\r')) {
+                chars[kept++] = '\n';
+                line++;
+            } else if (c == 0) {
+                throw new TextDecoder.NotTextException(line, decoder.charset());
+            } else if (c != '\n' && (c != '\ufeff' || (previous != '\n' && previous != '\r'))) {
+                chars[kept++] = c;
             }
-            if (asciiRunLength >= MIN_ASCII_RUN && lineEndsInRun >= 2) {
-                throw new CharacterCodingException();
-            }
+            previous = c;
         }
+        lastChar = previous;
+        return kept;
     }
 
-    private static boolean isAsciiText(int b) {
-        return (b >= ' ' && b <= '~') || b == '\r' || b == '\n';
-    }
-
-    @Override
-    public int available() throws IOException {
-        return bytes.hasRemaining() ? bytes.remaining() : reader.ready() ? 1 : 0;
+    /** Lines of UTF-8 that were appended to PowerShell's UTF-16 decode without an error, mostly to Chinese characters. */
+    private boolean endsWithOneByteNewline() {
+        return decoder.charset().equals(StandardCharsets.UTF_16LE) && lastChar >> Byte.SIZE == '\n';
     }
 
     @Override
     public void close() throws IOException {
-        reader.close();
+        in.close();
     }
 }

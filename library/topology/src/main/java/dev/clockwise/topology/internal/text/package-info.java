@@ -2,8 +2,7 @@
  * Text formatting and decoding. {@link dev.clockwise.topology.internal.text.Formatting} formats numbers, plurals and lists and
  * escapes untrusted text, for error messages, importers, logs and the CLI. {@code Durations} parses durations.
  *
- * <p>{@link dev.clockwise.topology.internal.text.TextDecoder} decodes user-supplied files. {@code EncodingSniffer} detects their
- * compression and encoding, and {@code GzipStream} and {@code Utf8Stream} convert them to UTF-8.
+ * <p>{@link dev.clockwise.topology.internal.text.TextDecoder} decodes user-supplied files.
  */
 @NullMarked
 package dev.clockwise.topology.internal.text;

@@ -91,10 +91,10 @@ class MalformedDocumentsTest {
     void invalidUtf8IsReportedWithLocation() {
         assertThat(parseError("clockwise: 1\nnodes: [ { id: caf\u00e9 } ]\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .isEqualTo(
-                        "topology.yaml:2:19: a document must be in UTF-8 (byte 0xe9 is invalid): save it in that encoding");
+                        "topology.yaml:2:19: a document must be in UTF-8 (the bytes here are invalid): save it in that encoding");
         byte[] truncatedCharacter = Arrays.copyOf("a \ud83d\ude00".getBytes(StandardCharsets.UTF_8), 4);
         assertThat(parseError(truncatedCharacter))
-                .startsWith("topology.yaml:1:3: a document must be in UTF-8 (byte 0xf0 ");
+                .startsWith("topology.yaml:1:3: a document must be in UTF-8 (the bytes here are invalid)");
     }
 
     @Test

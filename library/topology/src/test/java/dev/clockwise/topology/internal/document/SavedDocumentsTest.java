@@ -121,7 +121,7 @@ class SavedDocumentsTest {
         for (String id : List.of("kiel\u00e9", "\u00e9kiel", "\"kiel #\u00e9\"", "kiel#\u00e9")) {
             assertThatThrownBy(() -> parse(bytes.replace("kiel", id).getBytes(ISO_8859_1)))
                     .hasMessageStartingWith("t:6:")
-                    .hasMessageContaining("must be in UTF-8 (byte 0xe9");
+                    .hasMessageContaining("must be in UTF-8 (the bytes here are invalid)");
         }
     }
 

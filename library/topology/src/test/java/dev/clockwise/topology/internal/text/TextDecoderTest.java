@@ -11,18 +11,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class TextDecoderTest {
 
-    private static final String TEXT = "server one\ncafé \ud83d\ude00 \ufffd\n".repeat(2000);
+    private static final String TEXT = "server one\ncafé \ud83d\ude00 \ufffd\n".repeat(6000);
 
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"BLANK_LINES", "NO_LAST_LINE_END"})
+            names = {"BLANK_LINES", "NO_LAST_LINE_END", "UTF_16LE_WITHOUT_BOM", "UTF_16BE_WITHOUT_BOM"})
     void everyEncodingDecodesToSameText(SavedForm form) throws IOException {
         assertThat(TextDecoder.decode(form.encode(TEXT), 1 << 20)).isEqualTo(TEXT);
         assertThat(TextDecoder.decode(form.encode("k\n"), 10)).isEqualTo("k\n");
@@ -30,7 +31,7 @@ class TextDecoderTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*WITHOUT_BOM")
     void slowPipeDecodesLikeFile(SavedForm form) throws IOException {
         byte[] savedBytes = form.encode(TEXT);
         assertThat(TextDecoder.open(oneBytePerRead(savedBytes)).readAllBytes())
@@ -60,26 +61,27 @@ class TextDecoderTest {
     }
 
     @Test
-    void binaryKeysAreNotTakenForUtf16() throws IOException {
-        for (String keys : new String[] {"a\0b\n", "key\0\nkey\0\n", "\1\0\2\0\n", "a\0\0\0b\0\n", "\377\n"}) {
-            byte[] bytes = keys.getBytes(ISO_8859_1);
-            assertThat(TextDecoder.open(new ByteArrayInputStream(bytes)).readAllBytes())
-                    .isEqualTo(bytes);
+    void invalidByteOrNulIsRejectedWithItsLine() {
+        for (String ending : List.of("\n", "\r\n", "\r")) {
+            for (String line : List.of("café:1" + ending, "a\0b" + ending, "caf\303")) {
+                assertRefused(
+                        (("some key" + ending).repeat(20_000) + line).getBytes(ISO_8859_1),
+                        "line 20001 is not UTF-8 text: save the file as plain text in UTF-8");
+            }
         }
     }
 
-    @Test
-    void invalidBytesArePreservedAndDetectable() throws IOException {
-        String[] lines = TextDecoder.decode("# café\nserver a\n".getBytes(ISO_8859_1), 100)
-                .split("\n", -1);
-        assertThat(TextDecoder.firstInvalidByte(lines[0])).contains("0xe9");
-        assertThat(lines[1]).isEqualTo("server a");
-        assertThat(TextDecoder.firstInvalidByte("é \ufffd \ud83d\udce9")).isEmpty();
+    @ParameterizedTest
+    @EnumSource(names = {"UTF_16LE_WITHOUT_BOM", "UTF_16BE_WITHOUT_BOM"})
+    void utf16WithoutByteOrderMarkIsRejected(SavedForm form) {
+        assertRefused(form.encode("user:1\nuser:2\n"), "line 1 is not UTF-8 text");
+        assertRefused(form.encode("中\n"), "is not UTF-8 text");
     }
 
     @Test
-    void noBreakSpacesBecomePlain() {
-        assertThat(TextDecoder.withPlainSpaces("\u00a0server\u202fa\u2007é")).isEqualTo(" server a é");
+    void byteOrderMarkIsRemovedOnlyAtTheStartOfALine() throws IOException {
+        assertThat(TextDecoder.decode("\ufeffa\r\n\ufeffb\ufeff\tc\n".getBytes(UTF_8), 100))
+                .isEqualTo("a\nb\ufeff\tc\n");
     }
 
     @Test
@@ -96,10 +98,10 @@ class TextDecoderTest {
         byte[] gzipBytes = SavedForm.GZIP.encode(TEXT);
         assertRefused(Arrays.copyOf(gzipBytes, gzipBytes.length / 2), "gzip data is corrupt or truncated");
         assertRefused(Arrays.copyOf(gzipBytes, 5), "gzip data is corrupt or truncated");
-        assertRefused(SavedForm.gzip(gzipBytes), "twice with gzip");
-        assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.encode(TEXT), 21), "starts as UTF-16LE");
-        assertRefused("PK\003\004 sheet".getBytes(ISO_8859_1), "zip archive or a spreadsheet");
-        assertRefused(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0}, "zstd");
+        assertRefused(SavedForm.gzip(gzipBytes), "line 1 is not UTF-8 text");
+        assertRefused(Arrays.copyOf(SavedForm.POWERSHELL.encode(TEXT), 21), "line 1 is not UTF-16LE text");
+        assertRefused("PK\003\004\024\0".getBytes(ISO_8859_1), "line 1 is not UTF-8 text");
+        assertRefused(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0}, "line 1 is not UTF-8 text");
     }
 
     private static void assertRefused(byte[] savedBytes, String cause) {
