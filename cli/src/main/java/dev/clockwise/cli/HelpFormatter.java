@@ -71,22 +71,14 @@ final class HelpFormatter {
         UsageMessageSpec usage = help.commandSpec().usageMessage();
         StringBuilder text = new StringBuilder();
         for (String line : usage.footer()) {
-            text.append(line.startsWith(" ") ? line : wrap(line, usage.width())).append('\n');
-        }
-        return text.toString();
-    }
-
-    /** Word-wraps a paragraph to lines shorter than {@code columns}, matching picocli's own wrapping. */
-    private static String wrap(String paragraph, int columns) {
-        StringBuilder text = new StringBuilder();
-        int lineLength = 0;
-        for (String word : paragraph.split(" ", -1)) {
-            boolean fits = lineLength + 1 + word.length() < columns;
-            if (lineLength > 0) {
-                text.append(fits ? ' ' : '\n');
+            if (line.isEmpty() || line.startsWith(" ")) {
+                text.append(line).append('\n');
+            } else {
+                Help.TextTable paragraph = Help.TextTable.forColumnWidths(help.colorScheme(), usage.width());
+                paragraph.indentWrappedLines = 0;
+                paragraph.addRowValues(line);
+                text.append(paragraph);
             }
-            lineLength = lineLength > 0 && fits ? lineLength + 1 + word.length() : word.length();
-            text.append(word);
         }
         return text.toString();
     }
