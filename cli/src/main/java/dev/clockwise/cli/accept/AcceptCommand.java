@@ -14,9 +14,9 @@ import dev.clockwise.mover.identity.ServerAcceptance;
 import dev.clockwise.router.internal.identity.Verdict;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.resharding.ClusterReference;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.topology.internal.text.Runbook;
 import java.util.Locale;
@@ -90,7 +90,7 @@ public final class AcceptCommand implements Callable<Integer> {
                 terminal.warn("not accepted" + (interactive ? "" : ": add --yes to confirm") + "; nothing was changed");
             }
             if (json) {
-                Json.write(terminal.out(), out -> writeJson(verdict, confirmed, out));
+                Json.write(terminal.out(), Document.of(verdict, confirmed));
             }
             return confirmed ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         } catch (MoveException e) {
@@ -148,16 +148,15 @@ public final class AcceptCommand implements Callable<Integer> {
         }
     }
 
-    private static void writeJson(Verdict verdict, boolean accepted, Json out) {
-        out.text("end", accepted ? "accepted" : "declined")
-                .text("node", verdict.node().id())
-                .text("server", NodeAddress.of(verdict.node()).toString())
-                .number("keys", verdict.identity().keys())
-                .text("found", verdict.status().name().toLowerCase(Locale.ROOT))
-                .text(
-                        "dataOf",
-                        verdict.otherNode().isNone()
-                                ? null
-                                : verdict.otherNode().id());
+    private record Document(String end, Node node, String server, long keys, String found, Node dataOf) {
+        static Document of(Verdict verdict, boolean accepted) {
+            return new Document(
+                    accepted ? "accepted" : "declined",
+                    verdict.node(),
+                    NodeAddress.of(verdict.node()).toString(),
+                    verdict.identity().keys(),
+                    verdict.status().name().toLowerCase(Locale.ROOT),
+                    verdict.otherNode());
+        }
     }
 }

@@ -122,10 +122,7 @@ public final class AssessCommand extends ReportCommand {
                         files.print(terminal);
                     }
                 },
-                out -> {
-                    report.write(out);
-                    out.objectOrNull("out", files, written -> written.write(out));
-                });
+                () -> AssessJson.of(report, files));
         return report.hasProblem() ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 

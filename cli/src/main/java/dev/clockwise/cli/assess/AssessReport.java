@@ -2,7 +2,6 @@ package dev.clockwise.cli.assess;
 
 import dev.clockwise.Placement;
 import dev.clockwise.ShardPrefix;
-import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.assess.prefix.PrefixRow;
 import dev.clockwise.cli.terminal.Styled;
@@ -10,7 +9,6 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.mover.traffic.Coverage;
 import dev.clockwise.mover.traffic.TrafficAnalyzer;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -49,7 +47,7 @@ record AssessReport(
                 .toList();
     }
 
-    private boolean shardsAll() {
+    boolean shardsAll() {
         return topology().sharding().isEmpty();
     }
 
@@ -68,7 +66,7 @@ record AssessReport(
                 || !traffic.requirements().unsupported().isEmpty();
     }
 
-    private long largestNodeBytes() {
+    long largestNodeBytes() {
         Placement placement = Placement.of(topology());
         for (int node = 2; node <= NODES; node++) {
             placement = placement.plus("redis-" + node);
@@ -147,64 +145,7 @@ record AssessReport(
         return total == 0 ? "-" : Formatting.percent(part / total);
     }
 
-    private static String verdict(PrefixRow row) {
+    static String verdict(PrefixRow row) {
         return row.sharded() ? "shard" : "together";
-    }
-
-    void write(Json json) {
-        AssessNotes remarks = new AssessNotes(this);
-        boolean sized = sample.bytes() > 0;
-        double commands = keyCommands();
-        json.number("commands", traffic.commands())
-                .number("skippedLines", traffic.invalidLines())
-                .objectOrNull(
-                        "monitor",
-                        coverage,
-                        live -> json.bool("cutShort", live.isCutShort())
-                                .text("reason", live.cutShortReason())
-                                .number("bursts", live.bursts())
-                                .number("monitoredMillis", live.monitored().toMillis())
-                                .number("totalMillis", live.duration().toMillis()))
-                .number("keys", sample.keys())
-                .number("sampledKeys", sample.sampledKeys())
-                .numberOrNull("bytes", sized ? Long.valueOf(sample.bytes()) : null)
-                .numberOrNull("largestNodeBytes", sized ? Long.valueOf(largestNodeBytes()) : null)
-                .objects(
-                        "prefixes",
-                        rows,
-                        row -> json.text(
-                                        "prefix",
-                                        row.prefix().isEmpty()
-                                                ? ""
-                                                : row.shardPrefix()
-                                                        .flatMap(ShardPrefix::text)
-                                                        .orElse(null))
-                                .text(
-                                        "prefixHex",
-                                        row.shardPrefix().map(ShardPrefix::hex).orElse(""))
-                                .raw("databases", row.databases().toString())
-                                .numberOrNull(
-                                        "memoryShare", sized ? Double.valueOf(row.bytes() / sample.bytes()) : null)
-                                .number("commandShare", commands == 0 ? 0 : row.commands() / commands)
-                                .text("verdict", verdict(row))
-                                .text("reason", row.reason())
-                                .text("example", row.example()))
-                .prefixes(
-                        "shardPrefixes",
-                        topology().sharding().map(Sharding::allPrefixes).orElse(List.of()))
-                .bool("shardAll", shardsAll())
-                .array("missedCommands", traffic.missedCommands(), json::text)
-                .number("databases", databases())
-                .text("transactions", splitsTransactions() ? "split" : "one-node")
-                .text("subscribers", "exact")
-                .objects(
-                        "unsupported",
-                        List.copyOf(traffic.requirements().unsupported().entrySet()),
-                        entry -> json.text("command", entry.getKey()).text("reason", entry.getValue()))
-                .array(
-                        "notes",
-                        Stream.concat(remarks.warnings().stream(), remarks.notes().stream())
-                                .toList(),
-                        json::text);
     }
 }

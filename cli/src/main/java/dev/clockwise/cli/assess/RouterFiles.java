@@ -12,7 +12,6 @@ import dev.clockwise.server.document.NodeSettings;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.document.DocumentFile;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -154,11 +153,10 @@ final class RouterFiles {
         terminal.println("  " + moveCommand());
     }
 
-    void write(Json json) {
-        json.text("topology", topologyFile.toString())
-                .text("server", serverFile.toString())
-                .text("listen", listen)
-                .text("admin", admin)
-                .array("next", List.of(upCommand(), moveCommand()), json::text);
+    private record FilesJson(String topology, String server, String listen, String admin, List<String> next) {}
+
+    Record toJson() {
+        return new FilesJson(
+                topologyFile.toString(), serverFile.toString(), listen, admin, List.of(upCommand(), moveCommand()));
     }
 }

@@ -20,11 +20,11 @@ import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.history.KeyStatus;
 import dev.clockwise.mover.history.MoveHistory;
 import dev.clockwise.mover.history.Originals;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.Stores;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.store.Store;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.topology.internal.text.Runbook;
@@ -234,8 +234,7 @@ public final class AuditCommand extends ReportCommand {
                             : "Add --repair to overwrite the differing replicas from their primaries."));
         }
         if (json) {
-            terminal.printIgnoringBrokenPipe(
-                    () -> Json.write(terminal.out(), out -> AuditJson.write(report, removal, repaired, out)));
+            terminal.printIgnoringBrokenPipe(() -> Json.write(terminal.out(), AuditJson.of(report, removal, repaired)));
         } else if (report.strayKeys() > 0 && !remove) {
             if (!warnAboutOnlyCopies(report) && report.revision().next().isEmpty()) {
                 String keys = report.isReplicated() ? "the stray keys" : "them";

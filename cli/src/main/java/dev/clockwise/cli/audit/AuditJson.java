@@ -1,52 +1,83 @@
 package dev.clockwise.cli.audit;
 
-import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.ReplicationJson;
 import dev.clockwise.mover.audit.Audit;
 import dev.clockwise.mover.audit.Divergence;
 import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
-import dev.clockwise.topology.internal.json.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Prints an {@link AuditReport} as one JSON document. */
-final class AuditJson {
-    private AuditJson() {}
+/** The output of {@code audit --json}. */
+record AuditJson(
+        String name,
+        long epoch,
+        int budget,
+        boolean complete,
+        long seen,
+        long stray,
+        long onlyCopies,
+        long removed,
+        @Nullable String stopped,
+        List<Server> servers,
+        @Nullable Copies copies,
+        @Nullable ReplicationJson replication) {
 
-    static void write(AuditReport report, StrayKeyRemoval.Outcome removal, Repair.Outcome repair, Json json) {
-        json.text("name", report.name())
-                .number("epoch", report.epoch())
-                .number("budget", report.maxKeysPerServer())
-                .bool("complete", report.isComplete())
-                .number("seen", report.scannedKeys())
-                .number("stray", report.strayKeys())
-                .number("onlyCopies", report.strayKeysMissingOnOwner())
-                .number("removed", removal.removed())
-                .text("stopped", repair.stopReason() == null ? removal.stopReason() : repair.stopReason())
-                .objects("servers", report.servers(), server -> writeServer(server, json));
-        json.objectOrNull(
-                "copies",
-                report.isReplicated() ? report.divergence() : null,
-                divergence -> writeDivergence(divergence, repair, json));
-        ReplicationStatus.write(report.revision(), json);
+    record Server(
+            List<String> ids,
+            boolean complete,
+            long seen,
+            long stray,
+            long onlyCopies,
+            long unserved,
+            List<String> examples,
+            @Nullable String problem) {
+        static Server of(Audit.ServerResult server) {
+            return new Server(
+                    server.ids(),
+                    server.complete(),
+                    server.seen(),
+                    server.stray(),
+                    server.onlyCopies(),
+                    server.unserved(),
+                    server.examples(),
+                    server.problem());
+        }
     }
 
-    private static void writeDivergence(Divergence divergence, Repair.Outcome repair, Json json) {
-        json.number("compared", divergence.compared())
-                .number("differing", divergence.differing())
-                .number("missingAtPrimary", divergence.missingAtPrimary())
-                .number("unconfirmed", divergence.unconfirmed())
-                .number("evicted", divergence.evicted())
-                .number("repaired", repair.repaired())
-                .array("examples", divergence.examples(), json::text);
+    record Copies(
+            long compared,
+            long differing,
+            long missingAtPrimary,
+            long unconfirmed,
+            long evicted,
+            long repaired,
+            List<String> examples) {
+        static Copies of(Divergence copies, Repair.Outcome repair) {
+            return new Copies(
+                    copies.compared(),
+                    copies.differing(),
+                    copies.missingAtPrimary(),
+                    copies.unconfirmed(),
+                    copies.evicted(),
+                    repair.repaired(),
+                    copies.examples());
+        }
     }
 
-    private static void writeServer(Audit.ServerResult server, Json json) {
-        json.array("ids", server.ids(), json::text)
-                .bool("complete", server.complete())
-                .number("seen", server.seen())
-                .number("stray", server.stray())
-                .number("onlyCopies", server.onlyCopies())
-                .number("unserved", server.unserved())
-                .array("examples", server.examples(), json::text)
-                .text("problem", server.problem());
+    static AuditJson of(AuditReport report, StrayKeyRemoval.Outcome removal, Repair.Outcome repair) {
+        return new AuditJson(
+                report.name(),
+                report.epoch(),
+                report.maxKeysPerServer(),
+                report.isComplete(),
+                report.scannedKeys(),
+                report.strayKeys(),
+                report.strayKeysMissingOnOwner(),
+                removal.removed(),
+                repair.stopReason() == null ? removal.stopReason() : repair.stopReason(),
+                report.servers().stream().map(Server::of).toList(),
+                report.isReplicated() ? Copies.of(report.divergence(), repair) : null,
+                ReplicationJson.of(report.revision()));
     }
 }

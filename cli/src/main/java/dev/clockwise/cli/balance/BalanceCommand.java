@@ -67,7 +67,7 @@ public final class BalanceCommand extends ReportCommand {
                 ? null
                 : BusyIndicator.run(terminal, "computing copies", () -> StoredCopies.of(placement, replicas));
         BalanceReport report = new BalanceReport(placement.topology(), balance, copies, keyCounts);
-        print(() -> BalanceText.print(report, terminal), report::write);
+        print(() -> BalanceText.print(report, terminal), report::toJson);
         if (Ownership.of(placement).nodes().isEmpty()) {
             terminal.out().flush();
             terminal.warn(TopologyOptions.NO_OWNER_WARNING);

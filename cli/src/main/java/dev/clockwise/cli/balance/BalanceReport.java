@@ -5,7 +5,13 @@ import dev.clockwise.KeyBalance;
 import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.StoredCopies;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.BalanceJson;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.OmitIfNull;
+import dev.clockwise.server.json.ShardingJson;
+import dev.clockwise.server.json.ShareJson;
+import java.math.BigDecimal;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,26 +27,38 @@ record BalanceReport(
         @Nullable StoredCopies copies,
         @Nullable KeyBalance keyCounts) {
 
-    void write(Json json) {
-        json.objects("nodes", shares.nodes(), nodeShare -> writeNode(nodeShare, json))
-                .balance(shares)
-                .sharding(topology);
-        if (copies != null) {
-            json.object("storedCopies", () -> json.balance(copies.balance()));
-        }
-        if (keyCounts != null) {
-            json.object("counted", () -> json.number("keys", keyCounts.keys()).balance(keyCounts.balance()));
-        }
+    private record Document(
+            List<NodeJson> nodes,
+            @Inline BalanceJson balance,
+            @OmitIfNull @Nullable ShardingJson sharding,
+            @OmitIfNull @Nullable BalanceJson storedCopies,
+            @OmitIfNull @Nullable Counted counted) {}
+
+    private record NodeJson(
+            Node id,
+            BigDecimal weight,
+            @Inline ShareJson share,
+            @Nullable Long keys,
+            @OmitIfNull @Nullable ShareJson stored) {}
+
+    private record Counted(long keys, @Inline BalanceJson balance) {}
+
+    Record toJson() {
+        return new Document(
+                shares.nodes().stream().map(this::toJson).toList(),
+                BalanceJson.of(shares),
+                ShardingJson.of(topology),
+                copies == null ? null : BalanceJson.of(copies.balance()),
+                keyCounts == null ? null : new Counted(keyCounts.keys(), BalanceJson.of(keyCounts.balance())));
     }
 
-    private void writeNode(Balance.NodeShare nodeShare, Json json) {
-        Node node = nodeShare.node();
-        json.text("id", node.id())
-                .weight("weight", node.weight())
-                .share(nodeShare.share())
-                .numberOrNull("keys", keyCounts == null ? null : keyCounts.keysOf(node.id()));
-        if (copies != null) {
-            json.share("stored", copies.storedBy(nodeShare));
-        }
+    private NodeJson toJson(Balance.NodeShare share) {
+        Node node = share.node();
+        return new NodeJson(
+                node,
+                node.weight(),
+                ShareJson.of(share.share()),
+                keyCounts == null ? null : keyCounts.keysOf(node.id()),
+                copies == null ? null : ShareJson.of(copies.storedBy(share)));
     }
 }

@@ -136,7 +136,7 @@ public final class CheckCommand extends ReportCommand {
                 () -> location != null && location.isCluster()
                         ? CheckReport.ofCluster(location, credentials, input.withLoad(loadById), acceptedFindings)
                         : CheckReport.of(named, input.withLoad(loadById), routerFindings, acceptedFindings));
-        print(new CheckText(report, terminal)::print, out -> new CheckJson(report, out).write());
+        print(new CheckText(report, terminal)::print, () -> CheckJson.of(report));
         return report.unacceptedCount() == 0 ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }
 

@@ -1,110 +1,137 @@
 package dev.clockwise.cli.check;
 
+import dev.clockwise.Method;
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.check.AccessLogReport.HeavyKey;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.BalanceJson;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.KeyJson;
+import dev.clockwise.server.json.MeasuredShareJson;
+import java.math.BigDecimal;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Renders a {@link CheckReport} as JSON. */
-final class CheckJson {
+/** The output of {@code check --json}. */
+record CheckJson(
+        TopologyJson topology,
+        BalanceJson balance,
+        List<Finding> findings,
+        long count,
+        @Nullable Keys keys,
+        @Nullable Load load,
+        List<String> hints,
+        List<Zone> zoneLoss) {
 
-    private final CheckReport report;
-    private final Json json;
+    record TopologyJson(String name, String rule, long epoch, int nodes, int replicas, String placementFingerprint) {}
 
-    CheckJson(CheckReport report, Json json) {
-        this.report = report;
-        this.json = json;
-    }
+    record Finding(
+            FindingName name,
+            boolean accepted,
+            String found,
+            @Nullable Double figure,
+            String limit,
+            String remedy) {}
 
-    void write() {
-        Topology topology = report.input().topology();
-        json.object(
-                "topology",
-                () -> json.text("name", report.name())
-                        .text("rule", topology.rule().type())
-                        .number("epoch", topology.epoch())
-                        .number("nodes", topology.nodes().size())
-                        .number("replicas", topology.replicas())
-                        .text(
-                                "placementFingerprint",
-                                topology.placementFingerprint().toString()));
-        json.object("balance", () -> json.balance(report.input().balance()));
-        json.objects("findings", report.findings(), this::writeFinding).number("count", report.unacceptedCount());
-        json.objectOrNull("keys", report.input().accessLog(), this::writeAccessLog);
-        json.objectOrNull("load", report.input().load(), this::writeLoad);
-        json.array("hints", report.hints(), json::text);
-        json.objects(
-                "zoneLoss",
-                report.zoneLosses(),
-                loss -> json.text("zone", loss.zone())
-                        .number("nodes", loss.nodes())
-                        .number("unavailableShare", loss.unavailable())
-                        .number("unwritableShare", loss.unwritable())
-                        .text("method", "counted"));
-    }
+    record Zone(String zone, int nodes, double unavailableShare, double unwritableShare, Method method) {}
 
-    private void writeFinding(CheckFinding finding) {
-        json.text("name", finding.name().toString())
-                .bool("accepted", report.isAccepted(finding))
-                .text("found", finding.description());
-        Double value = finding.value();
-        if (value == null) {
-            json.nullField("figure");
-        } else {
-            json.number("figure", value.doubleValue());
+    record Keys(
+            long accesses,
+            long distinct,
+            long distinctParts,
+            BalanceJson counted,
+            double chance,
+            double ringAndChance,
+            String cause,
+            String verdict,
+            List<Heavy> heaviestKeys,
+            long keyError,
+            List<Heavy> heaviestPrefixes,
+            long prefixError) {
+        static Keys of(AccessLogReport log) {
+            return new Keys(
+                    log.accesses(),
+                    log.distinctKeys(),
+                    log.distinctParts(),
+                    BalanceJson.of(log.accessBalance()),
+                    log.randomSkewBound(),
+                    log.combinedSkewBound(),
+                    log.cause().toString(),
+                    log.verdict(),
+                    Heavy.of(log, log.keys()),
+                    log.keyError(),
+                    Heavy.of(log, log.prefixes()),
+                    log.prefixError());
         }
-        json.text("limit", finding.limit()).text("remedy", finding.remedy());
     }
 
-    private void writeAccessLog(AccessLogReport accessLog) {
-        json.number("accesses", accessLog.accesses())
-                .number("distinct", accessLog.distinctKeys())
-                .number("distinctParts", accessLog.distinctParts());
-        json.object("counted", () -> json.balance(accessLog.accessBalance()));
-        json.number("chance", accessLog.randomSkewBound())
-                .number("ringAndChance", accessLog.combinedSkewBound())
-                .text("cause", accessLog.cause().toString())
-                .text("verdict", accessLog.verdict());
-        writeHeavyKeys("heaviestKeys", accessLog, accessLog.keys());
-        json.number("keyError", accessLog.keyError());
-        writeHeavyKeys("heaviestPrefixes", accessLog, accessLog.prefixes());
-        json.number("prefixError", accessLog.prefixError());
-    }
-
-    private void writeHeavyKeys(String name, AccessLogReport accessLog, List<HeavyKey> heavyKeys) {
-        json.objects(name, heavyKeys, heavyKey -> {
-            byte[] bytes = heavyKey.key().leadingBytes();
-            json.key(bytes, 0, bytes.length)
-                    .bool("cut", heavyKey.key().isTruncated())
-                    .number("least", heavyKey.minCount())
-                    .number("most", heavyKey.maxCount())
-                    .number(
-                            "part",
-                            accessLog.fractionOfAccesses(heavyKey.minCount()).toDouble())
-                    .node("node", heavyKey.node())
-                    .number("there", heavyKey.countOnNode());
-        });
-    }
-
-    private void writeLoad(LoadReport load) {
-        json.number("maxOverMean", load.mostLoaded().ratio());
-        json.objects(
-                "nodes",
-                load.nodes(),
-                nodeLoad -> json.text("id", nodeLoad.node().id())
-                        .number("load", nodeLoad.load().toDouble())
-                        .number("target", nodeLoad.target().toDouble())
-                        .weight("weight", nodeLoad.node().weight())
-                        .weight("proposed", nodeLoad.weight()));
-        LoadReport.Proposal proposal = load.proposal();
-        if (proposal == null) {
-            json.nullField("moved").nullField("command");
-        } else {
-            json.object(
-                    "moved",
-                    () -> json.share(proposal.moved())
-                            .text("method", proposal.method().toString()));
-            json.text("command", proposal.command());
+    record Heavy(@Inline KeyJson key, boolean cut, long least, long most, double part, Node node, long there) {
+        static List<Heavy> of(AccessLogReport log, List<HeavyKey> keys) {
+            return keys.stream()
+                    .map(heavy -> new Heavy(
+                            KeyJson.of(heavy.key().leadingBytes()),
+                            heavy.key().isTruncated(),
+                            heavy.minCount(),
+                            heavy.maxCount(),
+                            log.fractionOfAccesses(heavy.minCount()).toDouble(),
+                            heavy.node(),
+                            heavy.countOnNode()))
+                    .toList();
         }
+    }
+
+    record NodeLoad(Node id, double load, double target, BigDecimal weight, BigDecimal proposed) {}
+
+    record Load(
+            double maxOverMean,
+            List<NodeLoad> nodes,
+            @Nullable MeasuredShareJson moved,
+            @Nullable String command) {
+        static Load of(LoadReport load) {
+            LoadReport.Proposal proposal = load.proposal();
+            return new Load(
+                    load.mostLoaded().ratio(),
+                    load.nodes().stream()
+                            .map(row -> new NodeLoad(
+                                    row.node(),
+                                    row.load().toDouble(),
+                                    row.target().toDouble(),
+                                    row.node().weight(),
+                                    row.weight()))
+                            .toList(),
+                    proposal == null ? null : MeasuredShareJson.of(proposal.moved(), proposal.method()),
+                    proposal == null ? null : proposal.command());
+        }
+    }
+
+    static CheckJson of(CheckReport report) {
+        CheckInput input = report.input();
+        Topology topology = input.topology();
+        return new CheckJson(
+                new TopologyJson(
+                        report.name(),
+                        topology.rule().type(),
+                        topology.epoch(),
+                        topology.nodes().size(),
+                        topology.replicas(),
+                        topology.placementFingerprint().toString()),
+                BalanceJson.of(input.balance()),
+                report.findings().stream()
+                        .map(finding -> new Finding(
+                                finding.name(),
+                                report.isAccepted(finding),
+                                finding.description(),
+                                finding.value(),
+                                finding.limit(),
+                                finding.remedy()))
+                        .toList(),
+                report.unacceptedCount(),
+                input.accessLog() == null ? null : Keys.of(input.accessLog()),
+                input.load() == null ? null : Load.of(input.load()),
+                report.hints(),
+                report.zoneLosses().stream()
+                        .map(loss -> new Zone(
+                                loss.zone(), loss.nodes(), loss.unavailable(), loss.unwritable(), Method.COUNTED))
+                        .toList());
     }
 }

@@ -92,7 +92,7 @@ public final class CompareCommand extends ReportCommand {
         comparison.measure(keyFile != null);
         CompareReport report =
                 BusyIndicator.run(terminal, "choosing", () -> comparison.report(named.name(), epoch, thresholds));
-        print(new CompareText(report, terminal)::print, out -> new CompareJson(report, out).write());
+        print(new CompareText(report, terminal)::print, () -> CompareJson.of(report));
         return ExitCodes.OK;
     }
 

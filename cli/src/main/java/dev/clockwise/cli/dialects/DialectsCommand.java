@@ -37,12 +37,10 @@ public final class DialectsCommand extends ReportCommand {
     @Override
     public Integer call() {
         if (name == null) {
-            print(() -> DialectsText.printAll(terminal), out -> new DialectsJson(out).writeAll());
+            print(() -> DialectsText.printAll(terminal), DialectsJson::all);
         } else {
             Dialect dialect = requireDialect(name);
-            print(
-                    () -> DialectsText.printDetails(dialect, terminal),
-                    out -> new DialectsJson(out).writeDialect(dialect));
+            print(() -> DialectsText.printDetails(dialect, terminal), () -> DialectsJson.DialectJson.of(dialect));
         }
         return ExitCodes.OK;
     }

@@ -1,53 +1,60 @@
 package dev.clockwise.cli.dialects;
 
 import dev.clockwise.dialect.Dialect;
-import dev.clockwise.dialect.Dialect.Attribute;
 import dev.clockwise.dialect.Dialect.Parameter;
 import dev.clockwise.dialect.Dialects;
 import dev.clockwise.topology.internal.document.PlacementFormats;
-import dev.clockwise.topology.internal.json.Json;
+import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
-/** Renders dialects (placement rules of other systems) as JSON. */
-final class DialectsJson {
+/** The output of {@code dialects --json}: all dialects, and the systems that have none. */
+record DialectsJson(List<DialectJson> dialects, List<Refused> refused) {
 
-    private final Json json;
+    record Refused(String system, String reason) {}
 
-    DialectsJson(Json json) {
-        this.json = json;
+    record AttributeJson(String name, String words, boolean required) {}
+
+    record DialectJson(
+            String name,
+            String system,
+            String places,
+            String proof,
+            List<ParameterJson> parameters,
+            List<AttributeJson> attributes,
+            @Nullable String points) {
+        static DialectJson of(Dialect dialect) {
+            return new DialectJson(
+                    dialect.name(),
+                    dialect.system(),
+                    dialect.words(),
+                    dialect.proof().name().toLowerCase(Locale.ROOT),
+                    dialect.parameters().stream().map(ParameterJson::of).toList(),
+                    dialect.attributes().stream()
+                            .map(field -> new AttributeJson(field.name(), field.words(), field.required()))
+                            .toList(),
+                    PlacementFormats.pointField(dialect.rule()).orElse(null));
+        }
     }
 
-    /** Writes all dialects and the list of unsupported systems. */
-    void writeAll() {
-        json.objects("dialects", Dialects.all(), this::writeDialect);
-        json.objects(
-                "refused",
-                Dialects.refused(),
-                unsupported -> json.text("system", unsupported.system()).text("reason", unsupported.reason()));
+    record ParameterJson(
+            String name,
+            String words,
+            String type,
+            @Nullable String standard,
+            List<String> choices) {
+        static ParameterJson of(Parameter parameter) {
+            String type = !parameter.choices().isEmpty() ? "choice" : parameter.isNumber() ? "integer" : "text";
+            return new ParameterJson(
+                    parameter.name(), parameter.words(), type, parameter.standard(), parameter.choices());
+        }
     }
 
-    void writeDialect(Dialect dialect) {
-        json.text("name", dialect.name())
-                .text("system", dialect.system())
-                .text("places", dialect.words())
-                .text("proof", dialect.proof().name().toLowerCase(Locale.ROOT))
-                .array("parameters", dialect.parameters(), this::writeParameter)
-                .array("attributes", dialect.attributes(), this::writeAttribute)
-                .text("points", PlacementFormats.pointField(dialect.rule()).orElse(null));
-    }
-
-    private void writeParameter(Parameter parameter) {
-        boolean isChoice = !parameter.choices().isEmpty();
-        json.object(() -> json.text("name", parameter.name())
-                .text("words", parameter.words())
-                .text("type", isChoice ? "choice" : parameter.isNumber() ? "integer" : "text")
-                .text("standard", parameter.standard())
-                .array("choices", parameter.choices(), json::text));
-    }
-
-    private void writeAttribute(Attribute attribute) {
-        json.object(() -> json.text("name", attribute.name())
-                .text("words", attribute.words())
-                .bool("required", attribute.required()));
+    static DialectsJson all() {
+        return new DialectsJson(
+                Dialects.all().stream().map(DialectJson::of).toList(),
+                Dialects.refused().stream()
+                        .map(system -> new Refused(system.system(), system.reason()))
+                        .toList());
     }
 }

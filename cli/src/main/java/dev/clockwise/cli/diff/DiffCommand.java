@@ -99,7 +99,7 @@ public final class DiffCommand extends ReportCommand {
         DiffReport diff = ownersFile == null
                 ? compareDocuments(left)
                 : compareWithRecordedOwners(left, KeySource.of(ownersFile, raw));
-        print(new DiffText(diff, terminal)::print, out -> new DiffJson(diff, out).write());
+        print(new DiffText(diff, terminal)::print, () -> DiffJson.of(diff));
         return diff.isIdentical() ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
     }
 

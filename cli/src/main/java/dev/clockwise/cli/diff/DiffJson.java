@@ -1,100 +1,109 @@
 package dev.clockwise.cli.diff;
 
 import dev.clockwise.Method;
+import dev.clockwise.Node;
 import dev.clockwise.difference.Difference;
 import dev.clockwise.difference.internal.Cause;
 import dev.clockwise.difference.internal.Change;
 import dev.clockwise.difference.internal.Diagnosis;
-import dev.clockwise.difference.internal.KeyDifference;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.KeyJson;
+import dev.clockwise.server.json.MeasuredShareJson;
+import dev.clockwise.server.json.OmitIfNull;
+import dev.clockwise.server.json.ShareJson;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Renders a {@link DiffReport} as JSON. */
-final class DiffJson {
+/** The output of {@code diff --json}. */
+record DiffJson(
+        boolean alike,
+        DiffReport.Side left,
+        DiffReport.Side right,
+        List<Node> onlyLeft,
+        List<Node> onlyRight,
+        List<Match> matchedByAddress,
+        @Nullable Exact exact,
+        @Nullable Keys keys,
+        @Nullable DiagnosisJson diagnosis) {
 
-    private final DiffReport diff;
-    private final Json json;
+    record Match(Node left, Node right) {}
 
-    DiffJson(DiffReport diff, Json json) {
-        this.diff = diff;
-        this.json = json;
-    }
+    record FirstPosition(String position, Node left, Node right) {}
 
-    void write() {
-        json.bool("alike", diff.isIdentical());
-        writeSide("left", diff.left());
-        writeSide("right", diff.right());
-        json.array("onlyLeft", diff.nodes().onlyLeft(), node -> json.text(node.id()));
-        json.array("onlyRight", diff.nodes().onlyRight(), node -> json.text(node.id()));
-        json.objects(
-                "matchedByAddress",
-                diff.nodes().byAddress(),
-                pair -> json.text("left", pair.matched().id())
-                        .text("right", pair.other().id()));
-        json.objectOrNull("exact", diff.exact(), this::writeExact);
-        writeKeyCounts();
-        json.objectOrNull("diagnosis", diff.diagnosis(), this::writeDiagnosis);
-    }
-
-    private void writeSide(String name, DiffReport.Side side) {
-        json.object(name, () -> {
-            json.text("name", side.name()).text("rule", side.rule()).number("nodes", side.nodes());
-            json.array("hashedById", side.hashedById(), node -> json.text(node.id()));
-        });
-    }
-
-    private void writeExact(Difference exact) {
-        json.share(exact.share());
-        json.text("method", Method.EXACT.toString());
-        exact.first()
-                .ifPresent(first -> json.object(
-                        "first",
-                        () -> json.text(
-                                        "position",
-                                        first.position().toBigInteger().toString())
-                                .node("left", first.left())
-                                .node("right", first.right())));
-    }
-
-    private void writeKeyCounts() {
-        if (diff.keys().isEmpty()) {
-            json.nullField("keys");
-            return;
+    record Exact(
+            @Inline MeasuredShareJson share,
+            @OmitIfNull @Nullable FirstPosition first) {
+        static Exact of(Difference difference) {
+            return new Exact(
+                    MeasuredShareJson.of(difference.share(), Method.EXACT),
+                    difference
+                            .first()
+                            .map(first -> new FirstPosition(
+                                    first.position().toBigInteger().toString(), first.left(), first.right()))
+                            .orElse(null));
         }
-        json.object("keys", () -> {
-            json.number("keys", diff.countedKeys()).number("different", diff.differentKeys());
-            diff.firstKey().ifPresent(this::writeFirstKey);
-        });
     }
 
-    private void writeFirstKey(KeyDifference.FirstKey first) {
-        json.object(
-                "first",
-                () -> json.key(first.key(), 0, first.key().length)
-                        .node("left", first.left())
-                        .node("right", first.right()));
+    record FirstKey(@Inline KeyJson key, Node left, Node right) {}
+
+    record Keys(
+            long keys, long different, @OmitIfNull @Nullable FirstKey first) {
+        static Keys of(DiffReport diff) {
+            return new Keys(
+                    diff.countedKeys(),
+                    diff.differentKeys(),
+                    diff.firstKey()
+                            .map(first -> new FirstKey(KeyJson.of(first.key()), first.left(), first.right()))
+                            .orElse(null));
+        }
     }
 
-    private void writeDiagnosis(Diagnosis diagnosis) {
-        json.bool("whole", diagnosis.isWhole());
-        json.objects("causes", diagnosis.causes(), this::writeCause);
-        diagnosis
-                .setting()
-                .ifPresent(setting -> json.object(
-                        "setting",
-                        () -> json.text("side", setting.side().toString())
-                                .text("parameter", setting.name())
-                                .text("value", setting.wanted())));
-        json.objects("parts", diagnosis.parts(), this::writeCause);
-        json.bool("differentKinds", diagnosis.isOfDifferentKinds());
+    record Setting(String side, String parameter, String value) {}
+
+    record CauseJson(String aspect, String name, String left, String right, ShareJson rest, boolean exact) {
+        static CauseJson of(Cause cause) {
+            Change change = cause.change();
+            return new CauseJson(
+                    change.aspect().toString(),
+                    change.name(),
+                    change.left(),
+                    change.right(),
+                    ShareJson.of(cause.rest()),
+                    cause.exact());
+        }
     }
 
-    private void writeCause(Cause cause) {
-        Change change = cause.change();
-        json.text("aspect", change.aspect().toString())
-                .text("name", change.name())
-                .text("left", change.left())
-                .text("right", change.right());
-        json.share("rest", cause.rest());
-        json.bool("exact", cause.exact());
+    record DiagnosisJson(
+            boolean whole,
+            List<CauseJson> causes,
+            @OmitIfNull @Nullable Setting setting,
+            List<CauseJson> parts,
+            boolean differentKinds) {
+        static DiagnosisJson of(Diagnosis diagnosis) {
+            return new DiagnosisJson(
+                    diagnosis.isWhole(),
+                    diagnosis.causes().stream().map(CauseJson::of).toList(),
+                    diagnosis
+                            .setting()
+                            .map(setting -> new Setting(setting.side().toString(), setting.name(), setting.wanted()))
+                            .orElse(null),
+                    diagnosis.parts().stream().map(CauseJson::of).toList(),
+                    diagnosis.isOfDifferentKinds());
+        }
+    }
+
+    static DiffJson of(DiffReport diff) {
+        return new DiffJson(
+                diff.isIdentical(),
+                diff.left(),
+                diff.right(),
+                diff.nodes().onlyLeft(),
+                diff.nodes().onlyRight(),
+                diff.nodes().byAddress().stream()
+                        .map(pair -> new Match(pair.matched(), pair.other()))
+                        .toList(),
+                diff.exact() == null ? null : Exact.of(diff.exact()),
+                diff.keys().isEmpty() ? null : Keys.of(diff),
+                diff.diagnosis() == null ? null : DiagnosisJson.of(diff.diagnosis()));
     }
 }

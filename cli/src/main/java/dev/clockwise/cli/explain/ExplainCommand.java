@@ -10,9 +10,11 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.server.json.ExplanationJson;
+import dev.clockwise.server.json.Inline;
 import dev.clockwise.topology.internal.document.Replication;
-import dev.clockwise.topology.internal.json.ExplanationJson;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,6 +47,9 @@ public final class ExplainCommand extends ReportCommand {
     @Parameters(paramLabel = "KEY", description = "The key to look up.")
     private String key = "";
 
+    private record Document(
+            @Inline ExplanationJson explanation, @Nullable Record replication) {}
+
     public ExplainCommand(Terminal terminal) {
         super(terminal);
     }
@@ -58,10 +63,9 @@ public final class ExplainCommand extends ReportCommand {
         KeyReplicaSet replicaSet = KeyReplicaSet.of(
                 named.revision(),
                 replicationFactor -> explain(placement, replicationFactor).owners());
-        print(() -> new ExplainText(terminal).print(named.name(), explanation, replicaSet), out -> {
-            ExplanationJson.write(out, explanation);
-            out.objectOrNull("replication", replicaSet, present -> present.write(out));
-        });
+        print(
+                () -> new ExplainText(terminal).print(named.name(), explanation, replicaSet),
+                () -> new Document(ExplanationJson.of(explanation), replicaSet == null ? null : replicaSet.toJson()));
         topology.hashTagWarning().checkArguments(List.of(key), terminal);
         if (!isPosition) {
             KeyArguments.forEach(List.of(key), new KeyTypeWarning(placement, terminal));

@@ -2,11 +2,10 @@ package dev.clockwise.cli.explain;
 
 import dev.clockwise.Node;
 import dev.clockwise.PreferenceList;
-import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.ReplicationJson.MemberJson;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Replication;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -45,8 +44,9 @@ record KeyReplicaSet(List<Member> members, boolean unavailable) {
                 .findFirst();
     }
 
-    void write(Json json) {
-        json.text("primary", primary().map(Member::id).orElse(null))
-                .array("holders", members, member -> ReplicationStatus.write(member, json));
+    private record Document(@Nullable String primary, List<MemberJson> holders) {}
+
+    Record toJson() {
+        return new Document(primary().map(Member::id).orElse(null), MemberJson.of(members));
     }
 }

@@ -5,7 +5,6 @@ import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -79,19 +78,27 @@ public record LoadForecast(Topology before, Topology after, Map<String, Double> 
                                 + " as sharded, but weights do not move its unsharded keys."));
     }
 
-    /** Writes the field {@code load}. */
-    public void write(Json json) {
-        json.object(
-                "load",
-                () -> json.number("maxOverMean", maxOverMeanNow())
-                        .number("expectedMaxOverMean", maxOverMeanAfter())
-                        .objects(
-                                "nodes",
-                                idsByLoad(),
-                                id -> json.text("id", id)
-                                        .weight("weight", weight(before, id))
-                                        .weight("newWeight", weight(after, id))
-                                        .number("commandsPerSecond", current.getOrDefault(id, 0.0))
-                                        .number("expectedCommandsPerSecond", expected.getOrDefault(id, 0.0))));
+    private record ForecastJson(double maxOverMean, double expectedMaxOverMean, List<NodeJson> nodes) {}
+
+    private record NodeJson(
+            String id,
+            BigDecimal weight,
+            BigDecimal newWeight,
+            double commandsPerSecond,
+            double expectedCommandsPerSecond) {}
+
+    /** Returns the JSON field {@code load}. */
+    public Record toJson() {
+        return new ForecastJson(
+                maxOverMeanNow(),
+                maxOverMeanAfter(),
+                idsByLoad().stream()
+                        .map(id -> new NodeJson(
+                                id,
+                                weight(before, id),
+                                weight(after, id),
+                                current.getOrDefault(id, 0.0),
+                                expected.getOrDefault(id, 0.0)))
+                        .toList());
     }
 }

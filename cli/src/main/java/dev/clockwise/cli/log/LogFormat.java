@@ -3,7 +3,8 @@ package dev.clockwise.cli.log;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Json;
+import dev.clockwise.server.json.OmitIfNull;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -11,7 +12,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Log output formats. Each event takes exactly one line, regardless of its content. */
@@ -25,23 +25,19 @@ public enum LogFormat {
             return time(event) + " " + event.getLevel() + " " + Formatting.escape(event.getFormattedMessage() + stack);
         }
     },
-    /** A JSON object with the fields time, level, message, event, logger, thread and, for exceptions, stack. */
+    /** A JSON object. */
     JSON {
         @Override
         String format(ILoggingEvent event) {
             IThrowableProxy thrown = event.getThrowableProxy();
-            Consumer<Json> fields = document -> {
-                document.text("time", time(event))
-                        .text("level", event.getLevel().toString())
-                        .text("message", event.getFormattedMessage())
-                        .text("event", event.getMessage())
-                        .text("logger", event.getLoggerName())
-                        .text("thread", event.getThreadName());
-                if (thrown != null) {
-                    document.array("stack", stack(thrown, MAX_JSON_FRAMES), document::text);
-                }
-            };
-            return Json.render(fields).strip();
+            return Json.toText(new Event(
+                    time(event),
+                    event.getLevel().toString(),
+                    event.getFormattedMessage(),
+                    event.getMessage(),
+                    event.getLoggerName(),
+                    event.getThreadName(),
+                    thrown == null ? null : stack(thrown, MAX_JSON_FRAMES)));
         }
     };
 
@@ -50,6 +46,15 @@ public enum LogFormat {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
+
+    private record Event(
+            String time,
+            String level,
+            String message,
+            String event,
+            String logger,
+            String thread,
+            @OmitIfNull @Nullable List<String> stack) {}
 
     /** Formats the event as one line, without a terminator. */
     abstract String format(ILoggingEvent event);

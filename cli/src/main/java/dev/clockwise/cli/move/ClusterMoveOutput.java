@@ -18,7 +18,7 @@ import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.internal.cluster.ClusterAddress;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.Locale;
@@ -195,40 +195,14 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
     /** Prints the JSON document if {@code --json} was given. */
     void printJson(String status, ClusterMover.@Nullable Result result) {
         if (json) {
-            terminal.printIgnoringBrokenPipe(() -> Json.write(terminal.out(), out -> {
-                out.text("name", location.toString()).text("end", status);
-                out.object("plan", () -> {
-                    SlotRanges.write(transfers, out);
-                    out.array("joining", joining, out::text).array("leaving", leaving, out::text);
-                });
-                out.objectOrNull("preflight", preflight, value -> write(value, out));
-                out.objectOrNull("outcome", result, value -> write(value, out));
-            }));
+            MoveJson document = new MoveJson(
+                    location.toString(),
+                    status,
+                    new SlotMoveJson.Plan(SlotRanges.toJson(transfers), joining, leaving),
+                    preflight == null ? null : SlotMoveJson.PreflightJson.of(preflight),
+                    result == null ? null : SlotMoveJson.Outcome.of(result));
+            terminal.printIgnoringBrokenPipe(() -> Json.write(terminal.out(), document));
         }
-    }
-
-    private static void write(SlotPreflight checks, Json out) {
-        out.number("keys", checks.keys()).number("bytes", checks.bytes()).bool("sawAll", checks.exact());
-        out.objects(
-                "bigKeys",
-                checks.bigKeys(),
-                bigKey -> out.key(bigKey.key(), 0, bigKey.key().length)
-                        .text("type", bigKey.type())
-                        .number("bytes", bigKey.bytes()));
-        MoveJson.writeFindings(checks.findings(), out);
-    }
-
-    private static void write(ClusterMover.Result result, Json out) {
-        out.text("problem", result.problem())
-                .number("slots", result.slots())
-                .number("keys", result.keys())
-                .number("tookMillis", result.duration().toMillis())
-                .objects(
-                        "missedMembers",
-                        result.missedMembers(),
-                        member -> out.text("server", member.server())
-                                .text("id", member.id())
-                                .array("commands", member.commands(), out::text));
     }
 
     private void printText(Runnable printing) {

@@ -36,10 +36,10 @@ import dev.clockwise.mover.preflight.RehearsalCheck;
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.document.ShardingFormat;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Durations;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.io.IOException;
@@ -97,7 +97,11 @@ public final class MoveCommand implements Callable<Integer> {
 
     private final Terminal terminal;
     private final MoveText text;
-    private final MoveJson jsonReport = new MoveJson();
+
+    /** The plan for {@code --json}; null until it has been shown. */
+    private @Nullable Record planJson;
+
+    private MoveJson.@Nullable PreflightJson preflightJson;
 
     /** The result of the preflight checks; null if they have not run. */
     private @Nullable Preflight preflight;
@@ -258,7 +262,7 @@ public final class MoveCommand implements Callable<Integer> {
         Review.Verdict verdict =
                 runPipeline(Change.Kind.MOVE, location, source, current, next.revision(), review, work);
         if (verdict != Review.Verdict.APPROVED) {
-            printJson(location, verdict == Review.Verdict.REFUSED ? "refused" : "declined");
+            printJson(location, verdict == Review.Verdict.REFUSED ? "refused" : "declined", null);
             Preflight shown = Objects.requireNonNull(preflight);
             boolean isUnanswered =
                     shown.findings().stream().anyMatch(finding -> finding.name().equals("no-answer"));
@@ -293,8 +297,7 @@ public final class MoveCommand implements Callable<Integer> {
                 .withFindings(ofDocument);
         preflight = result;
         UnshardAdvice unshardAdvice = UnshardAdvice.of(assessment.prefixesToUnshard(), targetOptions, spec);
-        jsonReport.add(unshardAdvice);
-        jsonReport.add(result);
+        preflightJson = MoveJson.PreflightJson.of(result, unshardAdvice);
         if (throttle != null) {
             printText(() -> text.printEstimate(result, throttle, replicated));
         }
@@ -320,7 +323,7 @@ public final class MoveCommand implements Callable<Integer> {
         Revision current = source.current();
         if (runPipeline(Change.Kind.CLEANUP, location, source, current, current, review, work)
                 != Review.Verdict.APPROVED) {
-            printJson(location, "declined");
+            printJson(location, "declined", null);
             terminal.warn(
                     "not finished" + (confirmation().isInteractive() ? "" : ": add --yes to delete the leftover keys")
                             + "; nothing was changed");
@@ -350,13 +353,13 @@ public final class MoveCommand implements Callable<Integer> {
     private void showPlan(NamedTopology before, NamedTopology after) {
         String cluster = NamedTopology.clusterUri(after.topology());
         if (cluster != null) {
-            jsonReport.addTargetCluster(cluster);
+            planJson = new MoveJson.ClusterTarget(cluster, false);
             printText(() -> text.printClusterPlan(before, cluster));
             return;
         }
         ChangePlan plan =
                 replicated ? ChangePlan.ofReplication(before, after, terminal) : ChangePlan.of(before, after, terminal);
-        jsonReport.add(plan);
+        planJson = plan.toJson();
         printText(() -> text.printPlan(plan, before.topology(), after.topology()));
     }
 
@@ -413,8 +416,7 @@ public final class MoveCommand implements Callable<Integer> {
             try (progress) {
                 outcome = runWithCommentBackup(location, before, () -> work.apply(mover), progress::printLine);
             }
-            jsonReport.add(outcome);
-            printJson(location, outcome.status().name().toLowerCase(Locale.ROOT));
+            printJson(location, outcome.status().name().toLowerCase(Locale.ROOT), MoveJson.Outcome.of(outcome));
             printText(() -> text.printOutcome(
                     outcome, targetOptions.hasExplicitStore() ? location : null, credentials, before));
             text.printProblem(outcome, location, credentials);
@@ -432,7 +434,7 @@ public final class MoveCommand implements Callable<Integer> {
     private MoveOutcome runWithCommentBackup(
             TopologyLocation location, Revision before, Supplier<MoveOutcome> work, Consumer<String> notes) {
         Path file = location.file();
-        if (file == null || !jsonReport.hasPlan()) {
+        if (file == null || planJson == null) {
             return work.get();
         }
         List<MoveOutcome> outcome = new ArrayList<>();
@@ -446,10 +448,10 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    private void printJson(TopologyLocation location, String status) {
+    private void printJson(TopologyLocation location, String status, MoveJson.@Nullable Outcome outcome) {
         if (json) {
-            terminal.printIgnoringBrokenPipe(
-                    () -> Json.write(terminal.out(), out -> jsonReport.write(location, status, out)));
+            terminal.printIgnoringBrokenPipe(() -> Json.write(
+                    terminal.out(), new MoveJson(location.toString(), status, planJson, preflightJson, outcome)));
         }
     }
 }

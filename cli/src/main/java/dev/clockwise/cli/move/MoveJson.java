@@ -1,98 +1,108 @@
 package dev.clockwise.cli.move;
 
-import dev.clockwise.cli.options.TopologyLocation;
-import dev.clockwise.cli.plan.ChangePlan;
+import dev.clockwise.Node;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.preflight.Preflight;
 import dev.clockwise.mover.preflight.PreflightFinding;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.KeyJson;
+import dev.clockwise.server.json.ShardingJson;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Collects and writes the sections of {@code move --json}. Sections for stages that were not reached are null. */
-final class MoveJson {
+/** The output of {@code move --json}. The sections of stages that were not reached are null. */
+record MoveJson(
+        String name,
+        String end,
+        @Nullable Record plan,
+        @Nullable Record preflight,
+        @Nullable Record outcome) {
 
-    private @Nullable Consumer<Json> plan;
-    private @Nullable Preflight preflight;
-    private UnshardAdvice unshard = UnshardAdvice.NONE;
-    private @Nullable MoveOutcome outcome;
+    /** The plan of a move into a Redis Cluster. */
+    record ClusterTarget(String cluster, boolean reversible) {}
 
-    void add(ChangePlan section) {
-        plan = section::write;
+    record BigKey(@Inline KeyJson key, String type, int database, long elements, long bytes, double heldMillis) {}
+
+    record Gain(Node id, long keys, long bytes) {
+        static Gain of(Preflight.Gain gain) {
+            return new Gain(gain.node(), gain.keys(), gain.bytes());
+        }
     }
 
-    void addTargetCluster(String cluster) {
-        plan = json -> json.text("cluster", cluster).bool("reversible", false);
+    record Finding(String level, String name, String text, List<String> nodes) {
+        static List<Finding> of(List<PreflightFinding> findings) {
+            return findings.stream()
+                    .map(finding ->
+                            new Finding(MoveText.levelName(finding), finding.name(), finding.text(), finding.nodes()))
+                    .toList();
+        }
     }
 
-    void add(Preflight section) {
-        preflight = section;
+    record PreflightJson(
+            long keys,
+            long bytes,
+            boolean sawAll,
+            List<BigKey> bigKeys,
+            List<Gain> gains,
+            @Nullable Gain unsharded,
+            List<Finding> findings,
+            List<String> unshard,
+            List<String> unshardHex,
+            @Nullable String unshardCommand) {
+        static PreflightJson of(Preflight preflight, UnshardAdvice unshard) {
+            return new PreflightJson(
+                    preflight.keys(),
+                    preflight.bytes(),
+                    preflight.exact(),
+                    preflight.bigKeys().stream()
+                            .map(big -> new BigKey(
+                                    KeyJson.of(big.key()),
+                                    big.type(),
+                                    big.database(),
+                                    big.elements(),
+                                    big.bytes(),
+                                    millis(big.copyTime())))
+                            .toList(),
+                    preflight.gains().stream().map(Gain::of).toList(),
+                    preflight.unsharded() == null ? null : Gain.of(preflight.unsharded()),
+                    Finding.of(preflight.findings()),
+                    ShardingJson.textPrefixes(unshard.prefixes()),
+                    ShardingJson.binaryPrefixes(unshard.prefixes()),
+                    unshard.command());
+        }
     }
 
-    void add(UnshardAdvice section) {
-        unshard = section;
-    }
-
-    void add(MoveOutcome section) {
-        outcome = section;
-    }
-
-    boolean hasPlan() {
-        return plan != null;
-    }
-
-    void write(TopologyLocation location, String status, Json json) {
-        json.text("name", location.toString()).text("end", status);
-        json.objectOrNull("plan", plan, section -> section.accept(json));
-        json.objectOrNull("preflight", preflight, section -> writePreflight(section, json));
-        json.objectOrNull("outcome", outcome, section -> writeOutcome(section, json));
-    }
-
-    private void writePreflight(Preflight preflight, Json json) {
-        json.number("keys", preflight.keys()).number("bytes", preflight.bytes()).bool("sawAll", preflight.exact());
-        json.objects(
-                "bigKeys",
-                preflight.bigKeys(),
-                bigKey -> json.key(bigKey.key(), 0, bigKey.key().length)
-                        .text("type", bigKey.type())
-                        .number("database", bigKey.database())
-                        .number("elements", bigKey.elements())
-                        .number("bytes", bigKey.bytes())
-                        .number("heldMillis", millis(bigKey.copyTime())));
-        Consumer<Preflight.Gain> writeGain =
-                gain -> json.node("id", gain.node()).number("keys", gain.keys()).number("bytes", gain.bytes());
-        json.objects("gains", preflight.gains(), writeGain);
-        json.objectOrNull("unsharded", preflight.unsharded(), writeGain);
-        writeFindings(preflight.findings(), json);
-        json.prefixes("unshard", unshard.prefixes()).text("unshardCommand", unshard.command());
-    }
-
-    static void writeFindings(List<PreflightFinding> findings, Json json) {
-        json.objects(
-                "findings",
-                findings,
-                finding -> json.text("level", MoveText.levelName(finding))
-                        .text("name", finding.name())
-                        .text("text", finding.text())
-                        .array("nodes", finding.nodes(), json::text));
-    }
-
-    private static void writeOutcome(MoveOutcome outcome, Json json) {
-        json.number("version", outcome.revision().version())
-                .number("storedReplicas", outcome.revision().storedReplicas())
-                .text("problem", outcome.problem())
-                .bool("originalsKept", outcome.originalsKept())
-                .number("keys", outcome.keys())
-                .number("bytes", outcome.bytes())
-                .number("compared", outcome.compared())
-                .number("removed", outcome.removed())
-                .number("holdMillis", millis(outcome.hold()))
-                .number("pauseMillis", millis(outcome.pause()))
-                .number("tookMillis", millis(outcome.duration()))
-                .number("attempts", outcome.attempts())
-                .array("notes", outcome.notes(), json::text);
+    record Outcome(
+            long version,
+            int storedReplicas,
+            @Nullable String problem,
+            boolean originalsKept,
+            long keys,
+            long bytes,
+            long compared,
+            long removed,
+            double holdMillis,
+            double pauseMillis,
+            double tookMillis,
+            int attempts,
+            List<String> notes) {
+        static Outcome of(MoveOutcome outcome) {
+            return new Outcome(
+                    outcome.revision().version(),
+                    outcome.revision().storedReplicas(),
+                    outcome.problem(),
+                    outcome.originalsKept(),
+                    outcome.keys(),
+                    outcome.bytes(),
+                    outcome.compared(),
+                    outcome.removed(),
+                    millis(outcome.hold()),
+                    millis(outcome.pause()),
+                    millis(outcome.duration()),
+                    outcome.attempts(),
+                    outcome.notes());
+        }
     }
 
     private static double millis(Duration time) {

@@ -5,7 +5,6 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.document.KeyShares;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Replication;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Formats the replication section of a topology document as text and JSON, consistently for all subcommands. */
+/** Formats the replication section of a topology document as text, consistently for all subcommands. */
 public final class ReplicationStatus {
 
     private ReplicationStatus() {}
@@ -131,25 +130,5 @@ public final class ReplicationStatus {
                                     + describe(current)));
         }
         return lines;
-    }
-
-    /** Writes the {@code replication} field, which is null if the topology is not replicated. */
-    public static void write(Revision revision, Json json) {
-        json.objectOrNull("replication", revision.replication().orElse(null), replication -> {
-            double unavailableShare =
-                    unavailable(revision).map(Unavailable::share).orElse(0.0);
-            json.number("replicas", replication.replicas())
-                    .bool("fits", revision.replicationFits())
-                    .number("unavailableShare", unavailableShare)
-                    .array("members", replication.members(), member -> write(member, json));
-        });
-    }
-
-    /** Writes a member as an element of an array. */
-    public static void write(Member member, Json json) {
-        json.object(() -> json.text("id", member.id())
-                .text("state", member.state().word())
-                .number("since", member.since())
-                .text("missing", member.missing().word()));
     }
 }

@@ -15,11 +15,10 @@ import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,20 +72,19 @@ public final class OwnerCommand implements Callable<Integer> {
         Placement placement = topology.buildPlacement(terminal);
         int nodesPerKey = copies.orReplicasOf(placement.topology());
         warnIfTooFewNodes(placement.topology(), nodesPerKey);
-        try (OwnerPrinter printer = new OwnerPrinter(placement, nodesPerKey)) {
-            if (argumentsArePositions) {
-                lookUpPositions(placement, nodesPerKey).forEach(printer::print);
-            } else if (keys.isEmpty()) {
-                readKeys(printer);
-            } else {
-                if (keys.equals(List.of("-")) && !raw.isGiven()) {
-                    terminal.warn("warning: \"-\" is treated as a key: to read standard input, omit the key arguments");
-                }
-                topology.hashTagWarning().checkArguments(keys, terminal);
-                KeyArguments.forEach(keys, printer);
+        OwnerPrinter printer = new OwnerPrinter(placement, nodesPerKey);
+        if (argumentsArePositions) {
+            lookUpPositions(placement, nodesPerKey).forEach(printer::print);
+        } else if (keys.isEmpty()) {
+            readKeys(printer);
+        } else {
+            if (keys.equals(List.of("-")) && !raw.isGiven()) {
+                terminal.warn("warning: \"-\" is treated as a key: to read standard input, omit the key arguments");
             }
-            return printer.sawKeyWithoutOwner ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
+            topology.hashTagWarning().checkArguments(keys, terminal);
+            KeyArguments.forEach(keys, printer);
         }
+        return printer.sawKeyWithoutOwner ? ExitCodes.PROBLEM_FOUND : ExitCodes.OK;
     }
 
     private List<OwnerReport> lookUpPositions(Placement placement, int nodesPerKey) {
@@ -116,12 +114,12 @@ public final class OwnerCommand implements Callable<Integer> {
     }
 
     /** Looks up keys as they arrive and prints their owners as text or JSON. */
-    private final class OwnerPrinter implements KeyReader.Sink, AutoCloseable {
+    private final class OwnerPrinter implements KeyReader.Sink {
         private final Placement placement;
         private final int nodesPerKey;
         private final OwnerText textPrinter =
                 new OwnerText(terminal.out(), TsvEscaping.of(raw.isGiven(), terminal.stdoutIsTty()));
-        private final @Nullable Json jsonLines = json ? new Json(terminal.out()) : null;
+
         private final Node[] owners = new Node[KeyBatch.MAX_KEYS];
         private final KeyTypeWarning keyTypeWarning;
         private boolean sawKeyWithoutOwner;
@@ -158,11 +156,12 @@ public final class OwnerCommand implements Callable<Integer> {
 
         void print(OwnerReport report) {
             sawKeyWithoutOwner |= report.owners().isEmpty();
-            if (jsonLines == null) {
-                textPrinter.print(report);
+            if (json) {
+                Json.write(
+                        terminal.out(),
+                        report.toJson(placement.advanced().keyHash().space()));
             } else {
-                jsonLines.object(() ->
-                        report.write(jsonLines, placement.advanced().keyHash().space()));
+                textPrinter.print(report);
             }
         }
 
@@ -173,17 +172,8 @@ public final class OwnerCommand implements Callable<Integer> {
 
         @Override
         public void onIdle() {
-            if (jsonLines != null) {
-                jsonLines.flush();
-            }
-            terminal.out().flush();
-        }
 
-        @Override
-        public void close() {
-            if (jsonLines != null) {
-                jsonLines.close();
-            }
+            terminal.out().flush();
         }
     }
 }

@@ -7,8 +7,10 @@ import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
 import dev.clockwise.cli.keys.KeyArguments;
 import dev.clockwise.internal.placement.InternalPlacement;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.KeyJson;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,14 +51,17 @@ record OwnerReport(
                 placement.advanced().ownersAt(hashPosition, copies));
     }
 
-    void write(Json json, Space space) {
-        if (isKey) {
-            json.key(bytes, offset, length);
-        } else {
-            json.nullField("key");
-        }
-        json.node("owner", owners.isEmpty() ? Node.NONE : owners.get(0))
-                .array("owners", owners, node -> json.text(node.id()))
-                .position("position", space, position);
+    private record Line(
+            @Inline Record key,
+            Node owner,
+            List<Node> owners,
+            @Nullable String position) {}
+
+    Record toJson(Space space) {
+        return new Line(
+                isKey ? KeyJson.of(bytes, offset, length) : KeyJson.NONE,
+                owners.isEmpty() ? Node.NONE : owners.get(0),
+                owners,
+                position == null ? null : space.hex(position));
     }
 }

@@ -14,7 +14,6 @@ import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.internal.resharding.RecentPlacements;
 import dev.clockwise.router.internal.resharding.RenamedNodes;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,8 +144,8 @@ public final class ChangePlan {
         return report.changesCopies();
     }
 
-    /** Writes the fields of {@code plan --json} into the current JSON object. */
-    public void write(Json json) {
-        new PlanJson(report, json).writeFields();
+    /** Returns the fields of {@code plan --json}. */
+    public Record toJson() {
+        return PlanJson.of(report);
     }
 }

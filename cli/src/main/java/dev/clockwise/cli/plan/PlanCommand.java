@@ -31,9 +31,9 @@ import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.router.internal.resharding.RenamedNodes;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -290,7 +290,12 @@ public final class PlanCommand extends ReportCommand {
     private void print(PlanReport report) {
         try {
             if (json) {
-                Json.write(terminal.out(), out -> PlanJson.write(report, forecast, slotTransfers, out));
+                Json.write(
+                        terminal.out(),
+                        new PlanJson.Document(
+                                slotTransfers == null ? null : SlotRanges.toJson(slotTransfers),
+                                PlanJson.of(report),
+                                forecast == null ? null : forecast.toJson()));
                 terminal.out().flush();
                 resultMessages.forEach(terminal::printErr);
             } else {

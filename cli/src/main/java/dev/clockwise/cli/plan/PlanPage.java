@@ -6,9 +6,9 @@ import dev.clockwise.cli.options.StoredCopies;
 import dev.clockwise.cli.plan.PlanReport.Amount;
 import dev.clockwise.cli.plan.PlanReport.Side;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.server.page.MovementDiagram;
 import dev.clockwise.server.page.PageFiles;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,17 +27,22 @@ final class PlanPage {
         this.report = report;
     }
 
+    private record Data(
+            MovementDiagram.Frame frame,
+            List<String> changes,
+            String keyNoun,
+            @Nullable String warning,
+            List<Record> tables) {}
+
     String html(Movement movement) {
-        String plan =
-                Json.render(json -> json.object("frame", () -> new MovementDiagram(movement, MAX_ARCS).write(json))
-                        .array("changes", report.changes().descriptions(), json::text)
-                        .text("keyNoun", report.unsharded().keyNoun())
-                        .text("warning", report.warning())
-                        .objects("tables", List.copyOf(tables().entrySet()), table -> {
-                            json.text("title", table.getKey());
-                            table.getValue().write(json);
-                        }));
-        return PageFiles.planHtml(plan);
+        return PageFiles.planHtml(Json.toText(new Data(
+                new MovementDiagram(movement, MAX_ARCS).frame(),
+                report.changes().descriptions(),
+                report.unsharded().keyNoun(),
+                report.warning(),
+                tables().entrySet().stream()
+                        .map(table -> table.getValue().toJson(table.getKey()))
+                        .toList())));
     }
 
     private Map<String, TextTable> tables() {

@@ -4,7 +4,6 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.mover.cluster.SlotTransfer;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 
@@ -29,14 +28,13 @@ public final class SlotRanges {
         terminal.println();
     }
 
-    /** Writes the {@code slots} field into the current JSON object. */
-    public static void write(List<SlotTransfer> transfers, Json json) {
-        json.objects(
-                "slots",
-                transfers,
-                transfer -> json.text("from", transfer.source())
-                        .text("to", transfer.target())
-                        .number("count", transfer.slots().size())
-                        .array("ranges", transfer.ranges(), json::text));
+    /** An element of the JSON field {@code slots}. */
+    public record TransferJson(String from, String to, int count, List<String> ranges) {}
+
+    public static List<TransferJson> toJson(List<SlotTransfer> transfers) {
+        return transfers.stream()
+                .map(slots -> new TransferJson(
+                        slots.source(), slots.target(), slots.slots().size(), slots.ranges()))
+                .toList();
     }
 }

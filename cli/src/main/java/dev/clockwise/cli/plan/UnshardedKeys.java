@@ -8,7 +8,6 @@ import dev.clockwise.Topology;
 import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.router.internal.resharding.RenamedNodes;
 import dev.clockwise.topology.internal.document.ShardingFormat;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -134,13 +133,18 @@ record UnshardedKeys(
                 .map(ShardingFormat::quoted);
     }
 
-    void write(Json json) {
-        if (isPresent()) {
-            json.object(
-                    "unsharded",
-                    () -> json.bool("moves", mayChangeOwner())
-                            .numberOrNull("keys", counts == null ? null : counts.unsharded())
-                            .numberOrNull("movedKeys", counts == null ? null : counts.unshardedMoved()));
-        }
+    /** The JSON field {@code unsharded}. */
+    record Summary(
+            boolean moves, @Nullable Long keys, @Nullable Long movedKeys) {}
+
+    /** Returns null if both topologies shard all keys. */
+    @Nullable
+    Summary summary() {
+        return isPresent()
+                ? new Summary(
+                        mayChangeOwner(),
+                        counts == null ? null : counts.unsharded(),
+                        counts == null ? null : counts.unshardedMoved())
+                : null;
     }
 }

@@ -1,5 +1,6 @@
 package dev.clockwise.cli.rebalance;
 
+import dev.clockwise.Movement;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.cli.load.LoadOptions;
@@ -13,7 +14,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.MeasuredShareJson;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -87,7 +88,7 @@ public final class RebalanceCommand extends ReportCommand {
         Placement current = TopologyOptions.buildPlacement(terminal, topology);
         RebalanceProposal proposal =
                 BusyIndicator.run(terminal, "looking for weights", () -> RebalanceProposal.of(current, load));
-        print(() -> printText(proposal), out -> write(proposal, out));
+        print(() -> printText(proposal), () -> toJson(proposal));
         if (!move || proposal.verdict() != RebalanceProposal.Verdict.WEIGHTS) {
             return proposal.verdict() == RebalanceProposal.Verdict.BALANCED ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         }
@@ -120,13 +121,20 @@ public final class RebalanceCommand extends ReportCommand {
         }
     }
 
-    private void write(RebalanceProposal proposal, Json out) {
-        out.text("verdict", proposal.verdict().jsonName()).text("reason", proposal.reason());
-        proposal.forecast().write(out);
-        out.object(
-                "moved",
-                () -> out.share(proposal.movement().moved())
-                        .text("method", proposal.movement().method().toString()));
-        out.text("command", moveCommandLine(proposal));
+    private record Document(
+            String verdict,
+            @Nullable String reason,
+            Record load,
+            MeasuredShareJson moved,
+            @Nullable String command) {}
+
+    private Document toJson(RebalanceProposal proposal) {
+        Movement movement = proposal.movement();
+        return new Document(
+                proposal.verdict().jsonName(),
+                proposal.reason(),
+                proposal.forecast().toJson(),
+                MeasuredShareJson.of(movement.moved(), movement.method()),
+                moveCommandLine(proposal));
     }
 }

@@ -22,9 +22,9 @@ import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.Mover;
 import dev.clockwise.mover.move.RecoveryLoss;
 import dev.clockwise.mover.preflight.PreflightFinding;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -190,7 +190,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private void printJson(String status, RecoveryLoss loss, @Nullable MoveOutcome outcome) {
         if (json) {
             terminal.printIgnoringBrokenPipe(
-                    () -> Json.write(terminal.out(), out -> RecoverJson.write(store, status, loss, outcome, out)));
+                    () -> Json.write(terminal.out(), RecoverJson.of(store, status, loss, outcome)));
         }
     }
 }

@@ -1,45 +1,56 @@
 package dev.clockwise.cli.recover;
 
 import dev.clockwise.Method;
-import dev.clockwise.cli.options.ReplicationStatus;
+import dev.clockwise.cli.options.ReplicationJson.MemberJson;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.mover.move.MoveOutcome;
 import dev.clockwise.mover.move.RecoveryLoss;
-import dev.clockwise.topology.internal.json.Json;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Renders the output of {@code recover --json}. */
-final class RecoverJson {
+/** The output of {@code recover --json}. The outcome is null if the recovery was not started. */
+record RecoverJson(
+        String name, String end, Loss loss, @Nullable Outcome outcome) {
 
-    private RecoverJson() {}
-
-    /** Writes the document. {@code outcome} is null if the recovery was not started. */
-    static void write(
-            TopologyLocation store, String status, RecoveryLoss loss, @Nullable MoveOutcome outcome, Json json) {
-        json.text("name", store.toString()).text("end", status).object("loss", () -> write(loss, json));
-        json.objectOrNull("outcome", outcome, result -> write(result, json));
+    record Loss(
+            double affected,
+            double gone,
+            double outdated,
+            double restarted,
+            double tied,
+            boolean unsharded,
+            long onlyCopies,
+            Method method,
+            List<MemberJson> members) {
+        static Loss of(RecoveryLoss loss) {
+            return new Loss(
+                    loss.affected(),
+                    loss.gone(),
+                    loss.outdated(),
+                    loss.restarted(),
+                    loss.tied(),
+                    loss.unsharded(),
+                    loss.onlyCopies(),
+                    Method.COUNTED,
+                    MemberJson.of(loss.members()));
+        }
     }
 
-    private static void write(RecoveryLoss loss, Json json) {
-        json.number("affected", loss.affected())
-                .number("gone", loss.gone())
-                .number("outdated", loss.outdated())
-                .number("restarted", loss.restarted())
-                .number("tied", loss.tied())
-                .bool("unsharded", loss.unsharded())
-                .number("onlyCopies", loss.onlyCopies())
-                .text("method", Method.COUNTED.toString())
-                .array("members", loss.members(), member -> ReplicationStatus.write(member, json));
+    record Outcome(long version, @Nullable String problem, long keys, long bytes, long tookMillis, List<String> notes) {
+        static Outcome of(MoveOutcome outcome) {
+            String problem =
+                    outcome.problem() == null ? null : RecoverText.describeFailure(outcome, "clockwise recover");
+            return new Outcome(
+                    outcome.revision().version(),
+                    problem,
+                    outcome.keys(),
+                    outcome.bytes(),
+                    outcome.duration().toMillis(),
+                    outcome.notes());
+        }
     }
 
-    private static void write(MoveOutcome outcome, Json json) {
-        json.number("version", outcome.revision().version())
-                .text(
-                        "problem",
-                        outcome.problem() == null ? null : RecoverText.describeFailure(outcome, "clockwise recover"))
-                .number("keys", outcome.keys())
-                .number("bytes", outcome.bytes())
-                .number("tookMillis", outcome.duration().toMillis())
-                .array("notes", outcome.notes(), json::text);
+    static RecoverJson of(TopologyLocation store, String status, RecoveryLoss loss, @Nullable MoveOutcome outcome) {
+        return new RecoverJson(store.toString(), status, Loss.of(loss), outcome == null ? null : Outcome.of(outcome));
     }
 }

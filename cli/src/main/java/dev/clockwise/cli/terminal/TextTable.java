@@ -1,6 +1,5 @@
 package dev.clockwise.cli.terminal;
 
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,19 +45,20 @@ public final class TextTable {
         return this;
     }
 
-    /** Writes the table into the current JSON object for the HTML report, omitting the bar column. */
-    public void write(Json json) {
-        List<Integer> columns = IntStream.range(0, headings.size())
+    private record TableJson(String title, List<ColumnJson> columns, List<String> notes) {}
+
+    private record ColumnJson(String heading, boolean right, List<String> cells) {}
+
+    /** Returns the table for the HTML report, without the bar column. */
+    public Record toJson(String title) {
+        List<ColumnJson> columns = IntStream.range(0, headings.size())
                 .filter(c -> !heading(c).isEmpty())
-                .boxed()
+                .mapToObj(c -> new ColumnJson(
+                        heading(c),
+                        isRightAligned(c),
+                        rows.stream().map(row -> row.get(c)).toList()))
                 .toList();
-        json.objects(
-                        "columns",
-                        columns,
-                        c -> json.text("heading", heading(c))
-                                .bool("right", isRightAligned(c))
-                                .array("cells", rows, row -> json.text(row.get(c))))
-                .array("notes", notes, json::text);
+        return new TableJson(title, columns, notes);
     }
 
     /** Returns the total width in terminal cells. */

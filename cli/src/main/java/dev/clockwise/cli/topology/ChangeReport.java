@@ -2,7 +2,6 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +19,14 @@ record ChangeReport(@Nullable ChangePlan plan, @Nullable Long version, List<Stri
         notes.forEach(terminal::println);
     }
 
-    @Override
-    public void write(Json json) {
+    private record Document(
+            boolean applied,
+            @Nullable Long version,
+            List<String> notes,
+            @Nullable Record plan) {}
 
-        json.bool("applied", version != null)
-                .numberOrNull("version", version)
-                .array("notes", notes, json::text)
-                .objectOrNull("plan", plan, changePlan -> changePlan.write(json));
+    @Override
+    public Record toJson() {
+        return new Document(version != null, version, notes, plan == null ? null : plan.toJson());
     }
 }

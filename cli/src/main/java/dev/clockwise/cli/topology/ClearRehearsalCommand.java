@@ -8,7 +8,6 @@ import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.mover.probe.StoredRehearsal;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,16 +28,16 @@ final class ClearRehearsalCommand extends StoreCommand {
     @Mixin
     private NodeCredentialOptions credentials = new NodeCredentialOptions();
 
-    private record Cleared(int records, Instant since) implements Report {
+    private record Cleared(int deleted, Instant since) implements Report {
         @Override
         public void print(Terminal terminal) {
             terminal.println(
-                    "Deleted " + Formatting.plural(records, "record") + ". Traffic is checked from " + since + ".");
+                    "Deleted " + Formatting.plural(deleted, "record") + ". Traffic is checked from " + since + ".");
         }
 
         @Override
-        public void write(Json json) {
-            json.number("deleted", records).text("since", since.toString());
+        public Record toJson() {
+            return this;
         }
     }
 

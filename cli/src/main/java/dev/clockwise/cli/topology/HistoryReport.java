@@ -2,13 +2,14 @@ package dev.clockwise.cli.topology;
 
 import dev.clockwise.Topology;
 import dev.clockwise.cli.options.NamedTopology;
+import dev.clockwise.cli.options.ReplicationJson;
 import dev.clockwise.cli.options.ReplicationStatus;
 import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.server.json.Inline;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.HistoryEntry;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -99,29 +100,48 @@ record HistoryReport(List<Step> steps) implements Report {
         }
     }
 
-    @Override
-    public void write(Json json) {
-        json.objects("versions", steps, step -> {
-            writeHeader(step.entry(), json);
+    private record Document(List<StepJson> versions) {}
+
+    private record StepJson(
+            @Inline EntryJson entry,
+            long epoch,
+            @Nullable String cluster,
+            @Nullable Long previous,
+            @Nullable Record plan) {
+        static StepJson of(Step step) {
             Topology topology = step.entry().revision().topology();
-            json.number("epoch", topology.epoch())
-                    .text("cluster", NamedTopology.clusterUri(topology))
-                    .numberOrNull(
-                            "previous",
-                            step.previous() == null ? null : step.previous().version());
-            json.objectOrNull("plan", step.plan(), plan -> plan.write(json));
-        });
+            return new StepJson(
+                    EntryJson.of(step.entry()),
+                    topology.epoch(),
+                    NamedTopology.clusterUri(topology),
+                    step.previous() == null ? null : step.previous().version(),
+                    step.plan() == null ? null : step.plan().toJson());
+        }
     }
 
-    static void writeHeader(HistoryEntry entry, Json json) {
-        json.number("version", entry.version())
-                .text("when", entry.when().map(Instant::toString).orElse(null))
-                .text("who", entry.who())
-                .text("command", entry.command())
-                .text("state", entry.revision().state().word())
-                .text(
-                        "deadline",
-                        entry.revision().deadline().map(Instant::toString).orElse(null));
-        ReplicationStatus.write(entry.revision(), json);
+    @Override
+    public Record toJson() {
+        return new Document(steps.stream().map(StepJson::of).toList());
+    }
+
+    record EntryJson(
+            long version,
+            @Nullable Instant when,
+            String who,
+            String command,
+            String state,
+            @Nullable Instant deadline,
+            @Nullable ReplicationJson replication) {
+        static EntryJson of(HistoryEntry entry) {
+            Revision revision = entry.revision();
+            return new EntryJson(
+                    entry.version(),
+                    entry.when().orElse(null),
+                    entry.who(),
+                    entry.command(),
+                    revision.state().word(),
+                    revision.deadline().orElse(null),
+                    ReplicationJson.of(revision));
+        }
     }
 }

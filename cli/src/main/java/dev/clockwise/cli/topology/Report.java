@@ -1,7 +1,6 @@
 package dev.clockwise.cli.topology;
 
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.json.Json;
 
 /** The printable result of a {@code topology} subcommand. */
 interface Report {
@@ -9,6 +8,6 @@ interface Report {
     /** Prints the result as text. */
     void print(Terminal terminal);
 
-    /** Writes the result's fields into the current JSON object. */
-    void write(Json json);
+    /** Returns the result for {@code --json}. */
+    Record toJson();
 }

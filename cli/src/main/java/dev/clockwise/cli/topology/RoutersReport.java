@@ -4,10 +4,12 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.inspect.ConnectedRouters;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
+import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The routers connected to the nodes of the current topology. */
 record RoutersReport(String name, long version, ConnectedRouters routers) implements Report {
@@ -46,20 +48,28 @@ record RoutersReport(String name, long version, ConnectedRouters routers) implem
                 + Formatting.plural(routers.entries().size(), "router") + ".");
     }
 
+    private record Document(long version, int answered, List<RouterJson> routers, List<String> problems) {}
+
+    private record RouterJson(
+            String name,
+            String host,
+            Instant since,
+            int nodes,
+            @Nullable Long version,
+            String state) {}
+
     @Override
-    public void write(Json json) {
-        json.number("version", version)
-                .number("answered", routers.respondingNodes())
-                .objects(
-                        "routers",
-                        routers.entries(),
-                        router -> json.text("name", router.name())
-                                .text("host", router.host())
-                                .text("since", router.connectedSince().toString())
-                                .number("nodes", router.connectedNodes())
-                                .numberOrNull("version", router.version())
-                                .text("state", stateName(router)))
-                .array("problems", routers.problems(), json::text);
+    public Record toJson() {
+        List<RouterJson> entries = routers.entries().stream()
+                .map(router -> new RouterJson(
+                        router.name(),
+                        router.host(),
+                        router.connectedSince(),
+                        router.connectedNodes(),
+                        router.version(),
+                        stateName(router)))
+                .toList();
+        return new Document(version, routers.respondingNodes(), entries, routers.problems());
     }
 
     private static String stateName(ConnectedRouters.RouterEntry router) {

@@ -8,15 +8,19 @@ import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.router.internal.resharding.ClusterReference;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.OmitIfNull;
+import dev.clockwise.server.json.ShardingJson;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.HistoryEntry;
 import dev.clockwise.topology.internal.document.PlacementFormats;
 import dev.clockwise.topology.internal.document.Replication;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.json.RedactedAddress;
 import dev.clockwise.topology.internal.text.Formatting;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The current version in a topology store. */
 record ShowReport(String name, HistoryEntry entry) implements Report {
@@ -80,29 +84,50 @@ record ShowReport(String name, HistoryEntry entry) implements Report {
         table.print(terminal);
     }
 
+    private record Document(
+            @Inline HistoryReport.EntryJson entry,
+            @Inline TopologyJson topology,
+            @Nullable TopologyJson next) {}
+
     @Override
-    public void write(Json json) {
-        HistoryReport.writeHeader(entry, json);
-        writeTopology(entry.revision().topology(), json);
-        json.objectOrNull("next", entry.revision().next().orElse(null), next -> writeTopology(next, json));
+    public Record toJson() {
+        return new Document(
+                HistoryReport.EntryJson.of(entry),
+                TopologyJson.of(entry.revision().topology()),
+                entry.revision().next().map(TopologyJson::of).orElse(null));
     }
 
-    private static void writeTopology(Topology topology, Json json) {
-        json.number("epoch", topology.epoch())
-                .text("cluster", NamedTopology.clusterUri(topology))
-                .text("rule", topology.rule().type())
-                .array("options", PlacementFormats.options(topology.rule()), json::text)
-                .number("replicas", topology.replicas())
-                .number("databases", topology.databases())
-                .bool("cache", topology.isCache())
-                .sharding(topology)
-                .text("placementFingerprint", topology.placementFingerprint().toString())
-                .objects(
-                        "nodes",
-                        topology.nodes(),
-                        node -> json.node("id", node)
-                                .weight("weight", node.weight())
-                                .text("zone", node.zone())
-                                .text("address", RedactedAddress.of(node)));
+    private record NodeJson(
+            Node id,
+            BigDecimal weight,
+            @Nullable String zone,
+            @Nullable String address) {}
+
+    private record TopologyJson(
+            long epoch,
+            @Nullable String cluster,
+            String rule,
+            List<String> options,
+            int replicas,
+            int databases,
+            boolean cache,
+            @OmitIfNull @Nullable ShardingJson sharding,
+            String placementFingerprint,
+            List<NodeJson> nodes) {
+        static TopologyJson of(Topology topology) {
+            return new TopologyJson(
+                    topology.epoch(),
+                    NamedTopology.clusterUri(topology),
+                    topology.rule().type(),
+                    PlacementFormats.options(topology.rule()),
+                    topology.replicas(),
+                    topology.databases(),
+                    topology.isCache(),
+                    ShardingJson.of(topology),
+                    topology.placementFingerprint().toString(),
+                    topology.nodes().stream()
+                            .map(node -> new NodeJson(node, node.weight(), node.zone(), RedactedAddress.of(node)))
+                            .toList());
+        }
     }
 }

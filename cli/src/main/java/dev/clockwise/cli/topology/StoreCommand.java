@@ -4,6 +4,7 @@ import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.server.json.Inline;
 import picocli.CommandLine.Option;
 
 /** Base class for subcommands that open a topology store and print a {@link Report}. */
@@ -15,6 +16,8 @@ abstract class StoreCommand extends ReportCommand {
             description = "The topology store that the routers follow: a file, zk://HOSTS/PATH or"
                     + " etcd://HOSTS/KEY (default: the topology of a local clockwise up).")
     TopologyLocation store = TopologyLocation.UNSET;
+
+    private record NamedJson(String name, @Inline Record report) {}
 
     StoreCommand(Terminal terminal) {
         super(terminal);
@@ -33,7 +36,7 @@ abstract class StoreCommand extends ReportCommand {
     }
 
     void print(Report report) {
-        terminal.printIgnoringBrokenPipe(() ->
-                print(() -> report.print(terminal), out -> report.write(out.text("name", store.toString()))));
+        terminal.printIgnoringBrokenPipe(
+                () -> print(() -> report.print(terminal), () -> new NamedJson(store.toString(), report.toJson())));
     }
 }

@@ -5,7 +5,6 @@ import dev.clockwise.cli.plan.ChangePlan;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.internal.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -48,11 +47,11 @@ final class VersionDiffCommand extends StoreCommand {
             }
         }
 
+        private record Document(String stateBefore, String stateAfter, Record plan) {}
+
         @Override
-        public void write(Json json) {
-            json.text("stateBefore", before.word())
-                    .text("stateAfter", after.word())
-                    .object("plan", () -> plan.write(json));
+        public Record toJson() {
+            return new Document(before.word(), after.word(), plan.toJson());
         }
     }
 }

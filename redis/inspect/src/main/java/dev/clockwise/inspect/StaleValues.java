@@ -6,7 +6,6 @@ import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Duration;
 import java.util.Comparator;
@@ -59,18 +58,6 @@ public record StaleValues(List<AffectedNode> found, List<String> unchecked) {
         try (NodeClientFactory clientFactory = NodeClientFactory.open(targets, version, options)) {
             return new Search(clientFactory, before, after, Set.of(), () -> true).run(targets, Duration.ofSeconds(2));
         }
-    }
-
-    /** Writes the result into the current JSON object. */
-    public Json write(Json json) {
-        return json.array(
-                        "found",
-                        found,
-                        affected -> json.object(() -> json.node("id", affected.node())
-                                .number("keys", affected.keys())
-                                .number("seen", affected.scanned())
-                                .bool("complete", affected.complete())))
-                .array("unchecked", unchecked, json::text);
     }
 
     /**

@@ -149,9 +149,9 @@ public final class AdminServer implements AutoCloseable {
                                             : QueryParameters.parse(""))
                             .status();
                 } catch (BadQueryException e) {
-                    return AdminResponse.json(400, document -> document.bool("ok", false));
+                    return AdminResponse.json(400, new ProbeJson(false));
                 }
-                return AdminResponse.json(status, document -> document.bool("ok", status == 200));
+                return AdminResponse.json(status, new ProbeJson(status == 200));
             });
         });
         endpoints.put("/explain", limiter.limit(new ExplainEndpoint(context, true)));
@@ -339,4 +339,7 @@ public final class AdminServer implements AutoCloseable {
         monitors.forEach(HealthMonitor::stop);
         lessonRedis.close();
     }
+
+    /** The reply to a probe, which reveals nothing else because it needs no token. */
+    private record ProbeJson(boolean ok) {}
 }

@@ -12,9 +12,10 @@ import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.BadQueryException;
 import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.NodeSnapshot;
+import dev.clockwise.server.admin.status.NodeStateJson;
 import dev.clockwise.server.admin.status.ServedCluster;
-import dev.clockwise.topology.internal.json.ExplanationJson;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.ExplanationJson;
+import dev.clockwise.server.json.Inline;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,21 @@ final class ExplainEndpoint implements AdminEndpoint {
     private static final String USAGE =
             "use /explain?key=user:42 (percent-encode binary bytes, as in %ff) or keyBase64=dXNlcjo0Mg==";
     private static final int MAX_KEY_BYTES = 64 << 10;
+
+    private record Reply(@Inline ExplanationJson explanation, Routing router) {}
+
+    private record Routing(
+            @Nullable Copies replication,
+            String version,
+            String cluster,
+            long epoch,
+            String policy,
+            @Nullable String servedBy,
+            List<Owner> owners) {}
+
+    private record Copies(Node primary, int replicas, int inSync, int minInSync) {}
+
+    private record Owner(Node node, @Inline NodeStateJson state) {}
 
     private final AdminContext context;
     private final boolean includeConnections;
@@ -54,41 +70,32 @@ final class ExplainEndpoint implements AdminEndpoint {
                 includeConnections ? NodeSnapshot.of(cluster, table) : NodeSnapshot.fromHealthChecks(cluster, table)) {
             statesById.put(nodeState.node().id(), nodeState);
         }
-        List<NodeSnapshot> states = explanation.owners().stream()
-                .flatMap(owner -> Stream.ofNullable(statesById.get(owner.id())))
-                .toList();
-        return AdminResponse.json(200, json -> {
-            ExplanationJson.write(json, explanation);
-            json.object(
-                    "router",
-                    () -> writeReplication(json, cluster, table, key)
-                            .text("version", context.version())
-                            .text("cluster", cluster.name())
-                            .number("epoch", table.topology().epoch())
-                            .text("policy", cluster.fleet().options().policy().word())
-                            .text("servedBy", servedBy(cluster.router().selectReadNode(table, key), statesById))
-                            .objects("owners", states, state -> {
-                                json.text("node", state.node().id());
-                                state.write(json);
-                            }));
-        });
+        Routing routing = new Routing(
+                replication(cluster, table, key),
+                context.version(),
+                cluster.name(),
+                table.topology().epoch(),
+                cluster.fleet().options().policy().word(),
+                servedBy(cluster.router().selectReadNode(table, key), statesById),
+                explanation.owners().stream()
+                        .flatMap(owner -> Stream.ofNullable(statesById.get(owner.id())))
+                        .map(state -> new Owner(state.node(), NodeStateJson.of(state)))
+                        .toList());
+        return AdminResponse.json(200, new Reply(ExplanationJson.of(explanation), routing));
     }
 
-    private static Json writeReplication(Json json, ServedCluster cluster, RoutingTable table, byte[] key) {
+    private static @Nullable Copies replication(ServedCluster cluster, RoutingTable table, byte[] key) {
         Membership membership = table.membership();
         if (membership == null) {
-            return json.nullField("replication");
+            return null;
         }
         ReplicaSet replicaSet = new ReplicaSet().load(membership, key);
         Holder primary = replicaSet.primary();
-        return json.object(
-                "replication",
-                () -> json.node("primary", primary == null ? Node.NONE : primary.node())
-                        .number("replicas", replicaSet.copyCount())
-                        .number("inSync", replicaSet.inSyncCount())
-                        .number(
-                                "minInSync",
-                                cluster.fleet().options().replication().quorum(replicaSet.copyCount())));
+        return new Copies(
+                primary == null ? Node.NONE : primary.node(),
+                replicaSet.copyCount(),
+                replicaSet.inSyncCount(),
+                cluster.fleet().options().replication().quorum(replicaSet.copyCount()));
     }
 
     /**

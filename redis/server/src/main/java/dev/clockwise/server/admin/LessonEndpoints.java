@@ -30,17 +30,17 @@ final class LessonEndpoints {
     private LessonEndpoints() {}
 
     static AdminResponse keys(QueryParameters query) {
-        return AdminResponse.json(200, Lesson::writeKeys);
+        return AdminResponse.json(200, Lesson.keys());
     }
 
     static AdminResponse frame(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "points", "nodesAfter", "pointsAfter");
-        return AdminResponse.json(200, json -> Lesson.writeChange(json, ring(query), ringAfter(query)));
+        return AdminResponse.json(200, Lesson.change(ring(query), ringAfter(query)));
     }
 
     static AdminResponse modulo(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "nodesAfter");
-        return AdminResponse.json(200, json -> Lesson.writeModuloOwners(json, ring(query), ringAfter(query)));
+        return AdminResponse.json(200, Lesson.moduloOwners(ring(query), ringAfter(query)));
     }
 
     static AdminResponse owners(QueryParameters query) {
@@ -53,36 +53,34 @@ final class LessonEndpoints {
             default ->
                 throw new BadQueryException("placement must be lesson, rendezvous or jump (was \"" + type + "\")");
         };
-        return AdminResponse.json(
-                200, json -> Lesson.writeOwners(json, rule, nodes(query, "nodes"), nodesAfter(query)));
+        return AdminResponse.json(200, Lesson.owners(rule, nodes(query, "nodes"), nodesAfter(query)));
     }
 
     static AdminResponse replicas(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "points");
-        return AdminResponse.json(200, json -> Lesson.writeReplicas(json, ring(query)));
+        return AdminResponse.json(200, Lesson.replicas(ring(query)));
     }
 
     static AdminResponse count(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "points");
-        return AdminResponse.json(200, json -> Lesson.writeKeyCounts(json, ring(query)));
+        return AdminResponse.json(200, Lesson.keyCounts(ring(query)));
     }
 
     static AdminResponse hotKey(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "points", "subKeys");
         int subKeys = query.positiveInt("subKeys", 1, MAX_SUB_KEYS);
-        return AdminResponse.json(200, json -> Lesson.writeHotKeyLoad(json, ring(query), subKeys));
+        return AdminResponse.json(200, Lesson.hotKeyLoad(ring(query), subKeys));
     }
 
     static AdminResponse javaExample(QueryParameters query) {
         query.rejectUnknownParameters();
-        return AdminResponse.json(200, LessonJavaExample::write);
+        return AdminResponse.json(200, LessonJavaExample.create());
     }
 
     static AdminResponse walk(QueryParameters query) {
         query.rejectUnknownParameters("nodes", "points", "key", "keyBase64", "copies");
         int copies = query.positiveInt("copies", 1, MAX_COPIES);
-        return AdminResponse.json(
-                200, json -> Lesson.writeLookup(json, ring(query), ExplainEndpoint.parseKey(query), copies));
+        return AdminResponse.json(200, Lesson.lookup(ring(query), ExplainEndpoint.parseKey(query), copies));
     }
 
     /** Runs the predefined Redis commands of a lesson scene. No user input is sent to Redis. */

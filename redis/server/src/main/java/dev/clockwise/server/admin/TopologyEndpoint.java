@@ -1,5 +1,6 @@
 package dev.clockwise.server.admin;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.router.fleet.ReplicationOptions;
 import dev.clockwise.router.internal.fleet.Fleet;
@@ -8,21 +9,52 @@ import dev.clockwise.server.admin.http.AdminEndpoint;
 import dev.clockwise.server.admin.http.AdminResponse;
 import dev.clockwise.server.admin.http.QueryParameters;
 import dev.clockwise.server.admin.status.NodeSnapshot;
+import dev.clockwise.server.admin.status.NodeStateJson;
 import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.json.FingerprintsJson;
+import dev.clockwise.server.json.Inline;
+import dev.clockwise.server.json.Json;
+import dev.clockwise.server.json.StaleValuesJson;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.internal.document.Replication;
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.json.RedactedAddress;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code /topology} endpoint. Returns the active topology document, without credentials, and the state of each
  * node.
  */
 final class TopologyEndpoint implements AdminEndpoint {
+
+    private record Reply(
+            String cluster,
+            @Nullable ReplicationJson replication,
+            long version,
+            long epoch,
+            String state,
+            long longestWaitMillis,
+            @Nullable String storeAway,
+            @Nullable String refused,
+            @Inline FingerprintsJson fingerprints,
+            List<NodeJson> nodes,
+            StaleValuesJson oldValues,
+            Json.Raw document) {}
+
+    private record ReplicationJson(
+            int replicas,
+            String acknowledge,
+            int minInSync,
+            String reads,
+            long largestKey,
+            String lostKeys,
+            String staleReads,
+            double unavailableShare,
+            @Nullable String problem) {}
+
+    private record NodeJson(Node id, @Inline NodeStateJson state) {}
 
     private final AdminContext context;
 
@@ -38,46 +70,41 @@ final class TopologyEndpoint implements AdminEndpoint {
         RoutingTable table = fleet.table();
         Revision revision = table.revision();
         Topology topology = revision.topology();
-        List<NodeSnapshot> states = NodeSnapshot.of(cluster, table);
         return AdminResponse.json(
                 200,
-                document -> writeReplication(document.text("cluster", cluster.name()), cluster, table)
-                        .number("version", revision.version())
-                        .number("epoch", topology.epoch())
-                        .text("state", revision.state().word())
-                        .number("longestWaitMillis", fleet.waits().longest().toMillis())
-                        .text("storeAway", fleet.storeAway())
-                        .text("refused", fleet.refusal())
-                        .fingerprints(topology)
-                        .objects("nodes", states, state -> {
-                            document.text("id", state.node().id());
-                            state.write(document);
-                        })
-                        .object(
-                                "oldValues",
-                                () -> cluster.listener().staleValues().write(document))
-                        .raw(
-                                "document",
-                                TopologyDocument.write(withoutCredentials(table.document()), DocumentFormat.JSON)));
+                new Reply(
+                        cluster.name(),
+                        replication(cluster, table),
+                        revision.version(),
+                        topology.epoch(),
+                        revision.state().word(),
+                        fleet.waits().longest().toMillis(),
+                        fleet.storeAway(),
+                        fleet.refusal(),
+                        FingerprintsJson.of(topology),
+                        NodeSnapshot.of(cluster, table).stream()
+                                .map(state -> new NodeJson(state.node(), NodeStateJson.of(state)))
+                                .toList(),
+                        StaleValuesJson.of(cluster.listener().staleValues()),
+                        new Json.Raw(
+                                TopologyDocument.write(withoutCredentials(table.document()), DocumentFormat.JSON))));
     }
 
-    private static Json writeReplication(Json document, ServedCluster cluster, RoutingTable table) {
-        Replication replication = table.revision().replication().orElse(null);
-        if (replication == null) {
-            return document.nullField("replication");
-        }
+    private static @Nullable ReplicationJson replication(ServedCluster cluster, RoutingTable table) {
         ReplicationOptions options = cluster.fleet().options().replication();
-        return document.object(
-                "replication",
-                () -> document.number("replicas", replication.replicas())
-                        .text("acknowledge", options.acknowledge().name().toLowerCase(Locale.ROOT))
-                        .number("minInSync", options.quorum(replication.tolerated() + 1))
-                        .text("reads", options.reads().name().toLowerCase(Locale.ROOT))
-                        .number("largestKey", options.largestKey())
-                        .text("lostKeys", options.lostKeys().name().toLowerCase(Locale.ROOT))
-                        .text("staleReads", options.refusesStaleReads() ? "refuse" : "allow")
-                        .number("unavailableShare", cluster.monitor().health().shareWithoutInSyncCopy())
-                        .text("problem", cluster.router().replicationMeter().problem()));
+        return table.revision()
+                .replication()
+                .map(replication -> new ReplicationJson(
+                        replication.replicas(),
+                        options.acknowledge().name().toLowerCase(Locale.ROOT),
+                        options.quorum(replication.tolerated() + 1),
+                        options.reads().name().toLowerCase(Locale.ROOT),
+                        options.largestKey(),
+                        options.lostKeys().name().toLowerCase(Locale.ROOT),
+                        options.refusesStaleReads() ? "refuse" : "allow",
+                        cluster.monitor().health().shareWithoutInSyncCopy(),
+                        cluster.router().replicationMeter().problem()))
+                .orElse(null);
     }
 
     private static Revision withoutCredentials(Revision revision) {

@@ -32,6 +32,9 @@ public final class Json {
             })
             .build();
 
+    /** A value that is JSON already. */
+    public record Raw(String json) {}
+
     private Json() {}
 
     /** Writes a document as one line of UTF-8, without flushing or closing the stream. */

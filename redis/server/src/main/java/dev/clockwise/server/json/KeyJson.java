@@ -10,6 +10,11 @@ public record KeyJson(
         @OmitIfNull @Nullable String key,
         @OmitIfNull @Nullable String keyBase64) {
 
+    /** The field {@code key} with the value null, for a lookup by position. */
+    public static final Record NONE = new NoKey(null);
+
+    private record NoKey(@Nullable String key) {}
+
     public static KeyJson of(byte[] key) {
         return of(key, 0, key.length);
     }

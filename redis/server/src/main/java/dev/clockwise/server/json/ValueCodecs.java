@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -16,7 +16,7 @@ import tools.jackson.jr.ob.api.ValueWriter;
 import tools.jackson.jr.ob.impl.JSONReader;
 import tools.jackson.jr.ob.impl.JSONWriter;
 
-/** Extends Jackson jr with nodes, instants, {@link Inline} and {@link OmitIfNull}. */
+/** Extends Jackson jr with nodes, instants, raw values, {@link Inline} and {@link OmitIfNull}. */
 final class ValueCodecs extends ReaderWriterProvider {
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -29,10 +29,13 @@ final class ValueCodecs extends ReaderWriterProvider {
     @Override
     public @Nullable ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
         if (type == Node.class) {
-            return new TextWriter<>(Node.class, node -> node.isNone() ? null : node.id());
+            return new ScalarWriter<>(Node.class, (node, out) -> out.writeString(node.isNone() ? null : node.id()));
         }
         if (type == Instant.class) {
-            return new TextWriter<>(Instant.class, Instant::toString);
+            return new ScalarWriter<>(Instant.class, (instant, out) -> out.writeString(instant.toString()));
+        }
+        if (type == Json.Raw.class) {
+            return new ScalarWriter<>(Json.Raw.class, (raw, out) -> out.writeRawValue(raw.json()));
         }
         return type.isRecord() ? new RecordWriter(type) : null;
     }
@@ -51,10 +54,10 @@ final class ValueCodecs extends ReaderWriterProvider {
         };
     }
 
-    private record TextWriter<T>(Class<T> valueType, Function<T, @Nullable String> toText) implements ValueWriter {
+    private record ScalarWriter<T>(Class<T> valueType, BiConsumer<T, JsonGenerator> writer) implements ValueWriter {
         @Override
         public void writeValue(JSONWriter context, JsonGenerator generator, Object value) {
-            context.writeValue(toText.apply(valueType.cast(value)));
+            writer.accept(valueType.cast(value), generator);
         }
     }
 

@@ -15,9 +15,9 @@ import dev.clockwise.internal.placement.Ownership;
 import dev.clockwise.internal.placement.Partition;
 import dev.clockwise.load.SubKeys;
 import dev.clockwise.placement.ModuloRule;
+import dev.clockwise.server.json.ExplanationJson;
+import dev.clockwise.server.json.Inline;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.internal.json.ExplanationJson;
-import dev.clockwise.topology.internal.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -54,6 +54,30 @@ public final class Lesson {
         static final long[] POSITIONS = positions(100_000);
     }
 
+    /** The angles of the 1,000 keys that the page draws, as fractions of a full turn. */
+    public record Keys(List<Double> turns) {}
+
+    /** A value before and after a change. */
+    public record Change<T>(T before, T after) {}
+
+    /** A point of the ring. */
+    public record Point(Node node, double turn) {}
+
+    /** The diagram of a change, the ring's points, and one letter for the owner of each drawn key. */
+    public record Frame(@Inline MovementDiagram.Frame diagram, Change<List<Point>> points, Change<String> keys) {}
+
+    /** One letter for the second node of each drawn key and each point, or for the first if there is only one. */
+    public record Replicas(String keys, String points) {}
+
+    /** How many of the sample keys each node owns. */
+    public record KeyCounts(int keys, Map<String, Long> owned) {}
+
+    /** The requests that each node serves, and the positions of the hot key or its sub-keys. */
+    public record HotKeyLoad(String key, int hotRequests, Map<String, Long> served, List<Point> parts) {}
+
+    /** The output of {@code explain --json}, and the angles of the key and of each lookup step. */
+    public record Lookup(@Inline ExplanationJson explanation, double turn, List<Double> turns) {}
+
     private Lesson() {}
 
     /** Returns the lesson's ring rule with the given number of points per unit of weight. */
@@ -74,40 +98,34 @@ public final class Lesson {
                 .toArray();
     }
 
-    /**
-     * Writes the ring angles of the 1,000 keys that the page draws, as fractions of a full turn. Four decimal places
-     * are accurate to a tenth of a pixel.
-     */
-    public static void writeKeys(Json json) {
-        json.array(
-                "turns",
-                Arrays.stream(DRAWN_KEY_POSITIONS).mapToObj(Position::of).toList(),
-                position -> json.number(drawnTurn(position)));
+    public static Keys keys() {
+        return new Keys(Arrays.stream(DRAWN_KEY_POSITIONS)
+                .mapToObj(Position::of)
+                .map(Lesson::drawnTurn)
+                .toList());
     }
 
+    /** Four decimal places are accurate to a tenth of a pixel. */
     private static double drawnTurn(Position position) {
         return Math.round(MovementDiagram.toTurns(HASH.space(), position) * 1e4) / 1e4;
     }
 
-    /** Writes the diagram of a change, the ring points, and the owner of each drawn key. */
-    public static void writeChange(Json json, Placement before, Placement after) {
-        new MovementDiagram(Movement.between(before, after), Integer.MAX_VALUE).write(json);
-        json.object("points", () -> {
-            writePoints(json, "before", before);
-            writePoints(json, "after", after);
-        });
-        json.object("keys", () -> writeOwners(json, before, after));
+    public static Frame change(Placement before, Placement after) {
+        return new Frame(
+                new MovementDiagram(Movement.between(before, after), Integer.MAX_VALUE).frame(),
+                new Change<>(drawnPoints(before), drawnPoints(after)),
+                owners(before, after));
     }
 
-    /** Writes the owner of each drawn key under modulo hashing over the same nodes. */
-    public static void writeModuloOwners(Json json, Placement before, Placement after) {
+    /** Returns the owner of each drawn key under modulo hashing over the same nodes. */
+    public static Change<String> moduloOwners(Placement before, Placement after) {
         ModuloRule modulo = new ModuloRule(HASH);
-        writeOwners(json, modulo.place(before.topology()), modulo.place(after.topology()));
+        return owners(modulo.place(before.topology()), modulo.place(after.topology()));
     }
 
-    /** Writes the owner of each drawn key under the given rule, with the nodes in list order. */
-    public static void writeOwners(Json json, PlacementRule rule, List<Node> before, List<Node> after) {
-        json.text("before", ownerLetters(rule, before)).text("after", ownerLetters(rule, after));
+    /** Returns the owner of each drawn key under the given rule, with the nodes in list order. */
+    public static Change<String> owners(PlacementRule rule, List<Node> before, List<Node> after) {
+        return new Change<>(ownerLetters(rule, before), ownerLetters(rule, after));
     }
 
     private static String ownerLetters(PlacementRule rule, List<Node> nodes) {
@@ -124,22 +142,17 @@ public final class Lesson {
         return IntStream.range(0, DRAWN_KEY_POSITIONS.length).mapToObj(i -> placement.owner("user:" + i));
     }
 
-    /**
-     * Writes the replica (the second node in the preference list) for each drawn key and each ring point. With only one
-     * node, that node is reported as the replica.
-     */
-    public static void writeReplicas(Json json, Placement ring) {
+    public static Replicas replicas(Placement ring) {
         Function<Position, String> replica = position -> {
             PreferenceList owners = ring.advanced().ownersAt(position, 2);
             return owners.get(owners.size() - 1).id();
         };
-        json.text(
-                        "keys",
-                        Arrays.stream(DRAWN_KEY_POSITIONS)
-                                .mapToObj(Position::of)
-                                .map(replica)
-                                .collect(Collectors.joining()))
-                .text("points", points(ring).keySet().stream().map(replica).collect(Collectors.joining()));
+        return new Replicas(
+                Arrays.stream(DRAWN_KEY_POSITIONS)
+                        .mapToObj(Position::of)
+                        .map(replica)
+                        .collect(Collectors.joining()),
+                points(ring).keySet().stream().map(replica).collect(Collectors.joining()));
     }
 
     /** Returns the points of a ring, or an empty map if there are too many to label. */
@@ -158,18 +171,16 @@ public final class Lesson {
         return points;
     }
 
-    private static void writePoints(Json json, String name, Placement ring) {
-        json.array(
-                name,
-                List.copyOf(points(ring).entrySet()),
-                point -> json.object(() -> json.node("node", point.getValue())
-                        .number(
-                                "turn",
-                                MovementDiagram.rounded(MovementDiagram.toTurns(HASH.space(), point.getKey())))));
+    private static List<Point> drawnPoints(Placement ring) {
+        return points(ring).entrySet().stream()
+                .map(point -> new Point(
+                        point.getValue(),
+                        MovementDiagram.rounded(MovementDiagram.toTurns(HASH.space(), point.getKey()))))
+                .toList();
     }
 
-    private static void writeOwners(Json json, Placement before, Placement after) {
-        json.text("before", ownerLetters(before)).text("after", ownerLetters(after));
+    private static Change<String> owners(Placement before, Placement after) {
+        return new Change<>(ownerLetters(before), ownerLetters(after));
     }
 
     private static String ownerLetters(Placement placement) {
@@ -178,47 +189,43 @@ public final class Lesson {
                 .collect(Collectors.joining());
     }
 
-    /** Writes how many of 100,000 sample keys each node owns. */
-    public static void writeKeyCounts(Json json, Placement ring) {
-        Map<String, long[]> owned = new TreeMap<>();
-        for (long position : CountedKeys.POSITIONS) {
-            owned.computeIfAbsent(ring.advanced().ownerAt(position).id(), id -> new long[1])[0]++;
-        }
-        json.number("keys", CountedKeys.POSITIONS.length)
-                .object("owned", () -> owned.forEach((id, keys) -> json.number(id, keys[0])));
+    public static KeyCounts keyCounts(Placement ring) {
+        return new KeyCounts(
+                CountedKeys.POSITIONS.length,
+                countById(Arrays.stream(CountedKeys.POSITIONS).mapToObj(ring.advanced()::ownerAt)));
+    }
+
+    private static Map<String, Long> countById(Stream<Node> nodes) {
+        return nodes.collect(Collectors.groupingBy(Node::id, TreeMap::new, Collectors.counting()));
     }
 
     /**
-     * Writes how many requests each node serves if every drawn key is requested once, and one of them as often again as
+     * Returns how many requests each node serves if every drawn key is requested once, and one of them as often again as
      * all together. With more than one sub-key, those additional requests go to the sub-keys in turn.
      */
-    public static void writeHotKeyLoad(Json json, Placement ring, int subKeys) {
+    public static HotKeyLoad hotKeyLoad(Placement ring, int subKeys) {
         List<String> names =
                 subKeys == 1 ? List.of(HOT_KEY) : SubKeys.of(subKeys).names(HOT_KEY);
         int hotRequests = DRAWN_KEY_POSITIONS.length;
-        Map<String, Long> served = Stream.concat(
-                        Arrays.stream(DRAWN_KEY_POSITIONS).mapToObj(ring.advanced()::ownerAt),
-                        IntStream.range(0, hotRequests).mapToObj(i -> ring.owner(names.get(i % subKeys))))
-                .collect(Collectors.groupingBy(Node::id, TreeMap::new, Collectors.counting()));
-        json.text("key", HOT_KEY)
-                .number("hotRequests", hotRequests)
-                .object("served", () -> served.forEach((id, requests) -> json.number(id, requests.longValue())))
-                .objects("parts", names, name -> {
-                    byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-                    Position position = HASH.position(bytes, 0, bytes.length);
-                    json.node("node", ring.advanced().ownerAt(position)).number("turn", drawnTurn(position));
-                });
+        Map<String, Long> served = countById(Stream.concat(
+                Arrays.stream(DRAWN_KEY_POSITIONS).mapToObj(ring.advanced()::ownerAt),
+                IntStream.range(0, hotRequests).mapToObj(i -> ring.owner(names.get(i % subKeys)))));
+        List<Point> parts = names.stream()
+                .map(name -> name.getBytes(StandardCharsets.UTF_8))
+                .map(key -> HASH.position(key, 0, key.length))
+                .map(position -> new Point(ring.advanced().ownerAt(position), drawnTurn(position)))
+                .toList();
+        return new HotKeyLoad(HOT_KEY, hotRequests, served, parts);
     }
 
-    /** Writes the output of {@code explain --json}, plus the angles of the key and of each lookup step. */
-    public static void writeLookup(Json json, Placement ring, byte[] key, int copies) {
+    public static Lookup lookup(Placement ring, byte[] key, int copies) {
         Explanation explanation = ring.advanced().explain(key, copies);
         Space space = HASH.space();
-        ExplanationJson.write(json, explanation);
-        json.number("turn", MovementDiagram.toTurns(space, Objects.requireNonNull(explanation.position())))
-                .array(
-                        "turns",
-                        explanation.walk(),
-                        step -> json.number(MovementDiagram.toTurns(space, Objects.requireNonNull(step.position()))));
+        return new Lookup(
+                ExplanationJson.of(explanation),
+                MovementDiagram.toTurns(space, Objects.requireNonNull(explanation.position())),
+                explanation.walk().stream()
+                        .map(step -> MovementDiagram.toTurns(space, Objects.requireNonNull(step.position())))
+                        .toList());
     }
 }

@@ -4,12 +4,11 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Topology;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The Java example that ends the lesson, and its effect on the lesson's keys. */
-public final class LessonJavaExample {
+/** The Java example that ends the lesson, and each drawn key's owner before and after its last node is added. */
+public record LessonJavaExample(List<String> lines, List<Node> nodes, String before, String after) {
 
     /** The lines that the page shows. */
     public static final String SOURCE = """
@@ -22,14 +21,9 @@ public final class LessonJavaExample {
 
     private static final List<Node> NODES = List.of(Node.of("db-1"), Node.of("db-2"), Node.of("db-3"));
 
-    private LessonJavaExample() {}
-
-    /** Writes the lines, the nodes, and each drawn key's owner before and after the last node is added. */
-    public static void write(Json json) {
-        json.array("lines", SOURCE.lines().toList(), json::text)
-                .array("nodes", NODES, node -> json.text(node.id()))
-                .text("before", ownerLetters(NODES.subList(0, NODES.size() - 1)))
-                .text("after", ownerLetters(NODES));
+    public static LessonJavaExample create() {
+        return new LessonJavaExample(
+                SOURCE.lines().toList(), NODES, ownerLetters(NODES.subList(0, NODES.size() - 1)), ownerLetters(NODES));
     }
 
     /** Encodes the first node as A, the second as B, and so on. */

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.inspect.client.MoveException;
 import dev.clockwise.local.LocalRedis;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Inline;
 import dev.clockwise.wire.resp.Value;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -18,14 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A real Redis server that acts as node D in the lesson (the web UI's interactive tutorial). It is started on first use
- * and receives no router traffic. Demonstrations run one at a time, each on an empty server, and return a function that
- * writes their results as JSON. Thread-safe.
+ * and receives no router traffic. Demonstrations run one at a time, each on an empty server. Thread-safe.
  */
 public final class LessonRedis implements AutoCloseable {
 
@@ -50,6 +48,14 @@ public final class LessonRedis implements AutoCloseable {
 
     private record Step(String command, @Nullable String reply, long micros) {}
 
+    private record CacheMiss(String key, int databaseMicros, List<Step> steps) {}
+
+    /** The keys' idle seconds before and after one key was read and another was added. */
+    private record Eviction(String read, String added, Map<String, Long> before, Map<String, Long> after) {}
+
+    /** The result of a demonstration, and the port at which the server can be watched. */
+    public record Run(@Inline Record result, int port) {}
+
     /**
      * The password of the {@code lesson} user, which is needed because the default user has no permission to run CONFIG
      * SET.
@@ -60,20 +66,13 @@ public final class LessonRedis implements AutoCloseable {
     private boolean closed;
 
     /** Demonstrates a cache miss, followed by a write and a hit. */
-    public Consumer<Json> runCacheMiss() throws IOException, InterruptedException {
+    public Run runCacheMiss() throws IOException, InterruptedException {
         return run(redis -> {
             List<Step> steps = List.of(
                     executeTimed(redis, "GET", MISSED_KEY),
                     executeTimed(redis, "SET", MISSED_KEY, "Ada"),
                     executeTimed(redis, "GET", MISSED_KEY));
-            return json -> json.text("key", MISSED_KEY)
-                    .number("databaseMicros", DATABASE_MICROS)
-                    .array(
-                            "steps",
-                            steps,
-                            step -> json.object(() -> json.text("command", step.command())
-                                    .text("reply", step.reply())
-                                    .number("micros", step.micros())));
+            return new CacheMiss(MISSED_KEY, DATABASE_MICROS, steps);
         });
     }
 
@@ -88,17 +87,14 @@ public final class LessonRedis implements AutoCloseable {
      * Demonstrates LRU eviction: fills the memory, reads the key at the given index of {@link #KEYS}, and adds another
      * key.
      */
-    public Consumer<Json> runEviction(int readIndex) throws IOException, InterruptedException {
+    public Run runEviction(int readIndex) throws IOException, InterruptedException {
         return run(redis -> {
             fillMemory(redis);
             Map<String, Long> before = idleSeconds(redis);
             redis.call("GET", KEYS.get(readIndex));
             addLargeValue(redis, NEW_KEY);
             Map<String, Long> after = idleSeconds(redis); // Redis evicts before it runs the next command
-            return json -> json.text("read", KEYS.get(readIndex))
-                    .text("added", NEW_KEY)
-                    .object("before", () -> before.forEach(json::numberOrNull))
-                    .object("after", () -> after.forEach(json::numberOrNull));
+            return new Eviction(KEYS.get(readIndex), NEW_KEY, before, after);
         });
     }
 
@@ -135,8 +131,7 @@ public final class LessonRedis implements AutoCloseable {
         return idle;
     }
 
-    private synchronized Consumer<Json> run(Function<BlockingNodeClient, Consumer<Json>> script)
-            throws IOException, InterruptedException {
+    private synchronized Run run(Function<BlockingNodeClient, Record> script) throws IOException, InterruptedException {
         if (closed) {
             throw new IOException("the router is shutting down");
         }
@@ -161,7 +156,7 @@ public final class LessonRedis implements AutoCloseable {
             redis.call("AUTH", "lesson", password);
             redis.call("FLUSHALL", "SYNC");
             redis.call("CONFIG", "SET", "maxmemory", 0);
-            return script.apply(redis).andThen(json -> json.number("port", port));
+            return new Run(script.apply(redis), port);
         } catch (MoveException e) {
             stop(); // the next run starts a new server
             throw new IOException(e.getMessage(), e);

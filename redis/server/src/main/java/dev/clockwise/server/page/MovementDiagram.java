@@ -9,7 +9,6 @@ import dev.clockwise.Position;
 import dev.clockwise.Space;
 import dev.clockwise.internal.movement.Arc;
 import dev.clockwise.internal.placement.Ownership;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,7 +34,19 @@ public final class MovementDiagram {
     private static final int SEVERAL_OWNERS = -2;
 
     /** An arc's start and the indexes of its owners. The arcs cover the ring, so each ends where the next one starts. */
-    private record DrawnArc(double from, int before, int after) {}
+    public record DrawnArc(double from, int before, int after) {}
+
+    /** A node's share, and the share that its weight asks for. */
+    public record DrawnShare(double share, double asked) {}
+
+    /** A node's shares before and after the movement, which are null while it is absent. */
+    public record DrawnNode(
+            String id,
+            @Nullable DrawnShare before,
+            @Nullable DrawnShare after) {}
+
+    /** The diagram. */
+    public record Frame(String layout, String method, double moved, List<DrawnNode> nodes, List<DrawnArc> arcs) {}
 
     /** A wheel segment that has not been positioned yet. */
     private record Segment(double share, int before, int after) {}
@@ -73,38 +84,29 @@ public final class MovementDiagram {
         return shares;
     }
 
-    /** Writes the diagram into the current JSON object. */
-    public void write(Json json) {
+    public Frame frame() {
         boolean useRingLayout = !movement.arcs().isEmpty() && movement.arcs().size() <= maxArcs;
-        json.text("layout", useRingLayout ? "ring" : "wheel")
-                .text("method", movement.method().toString())
-                .number("moved", movement.moved().toDouble())
-                .objects("nodes", ids, id -> {
-                    json.text("id", id);
-                    writeShare(json, "before", before.get(id));
-                    writeShare(json, "after", after.get(id));
-                })
-                .objects(
-                        "arcs",
-                        useRingLayout ? layOutRing() : layOutWheel(),
-                        arc -> json.number("from", rounded(arc.from))
-                                .number("before", arc.before)
-                                .number("after", arc.after));
+        return new Frame(
+                useRingLayout ? "ring" : "wheel",
+                movement.method().toString(),
+                movement.moved().toDouble(),
+                ids.stream()
+                        .map(id -> new DrawnNode(id, drawn(before.get(id)), drawn(after.get(id))))
+                        .toList(),
+                useRingLayout ? layOutRing() : layOutWheel());
     }
 
-    private static void writeShare(Json json, String name, Balance.@Nullable NodeShare node) {
-        json.objectOrNull(
-                name,
-                node,
-                owned -> json.number("share", owned.share().toDouble())
-                        .number("asked", owned.ideal().toDouble()));
+    private static @Nullable DrawnShare drawn(Balance.@Nullable NodeShare node) {
+        return node == null
+                ? null
+                : new DrawnShare(node.share().toDouble(), node.ideal().toDouble());
     }
 
     private List<DrawnArc> layOutRing() {
         Space space = Ownership.of(movement.after()).space();
         List<DrawnArc> arcs = new ArrayList<>();
         for (Arc arc : movement.arcs()) {
-            arcs.add(new DrawnArc(toTurns(space, arc.from()), indexOf(arc.before()), indexOf(arc.after())));
+            arcs.add(new DrawnArc(rounded(toTurns(space, arc.from())), indexOf(arc.before()), indexOf(arc.after())));
         }
         return arcs;
     }
@@ -125,7 +127,7 @@ public final class MovementDiagram {
         List<DrawnArc> arcs = new ArrayList<>();
         double from = 0;
         for (Segment segment : segments) {
-            arcs.add(new DrawnArc(from, segment.before, segment.after));
+            arcs.add(new DrawnArc(rounded(from), segment.before, segment.after));
             from += segment.share / total;
         }
         return arcs;

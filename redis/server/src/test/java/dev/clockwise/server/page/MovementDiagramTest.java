@@ -10,8 +10,7 @@ import dev.clockwise.Topology;
 import dev.clockwise.placement.ModuloRule;
 import dev.clockwise.placement.RendezvousRule;
 import dev.clockwise.placement.SlotsRule;
-import dev.clockwise.topology.internal.json.Json;
-import java.io.ByteArrayOutputStream;
+import dev.clockwise.server.json.Json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -43,11 +42,7 @@ class MovementDiagramTest {
     }
 
     private static JsonNode frame(Movement movement, int maxArcs) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (Json json = new Json(out)) {
-            json.object(() -> new MovementDiagram(movement, maxArcs).write(json));
-        }
-        return JsonMapper.shared().readTree(out.toByteArray());
+        return JsonMapper.shared().readTree(Json.toText(new MovementDiagram(movement, maxArcs).frame()));
     }
 
     private static double length(JsonNode frame, JsonNode arc) {

@@ -1,12 +1,9 @@
 package dev.clockwise.topology.internal.store;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.clockwise.topology.internal.json.Json;
 import dev.clockwise.topology.internal.secret.ClientTls;
 import dev.clockwise.topology.internal.secret.Credential;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -28,6 +25,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A client for etcd's JSON gateway. It authenticates on demand, sends all requests to one member, and fails over to the
@@ -178,11 +178,14 @@ final class EtcdGateway {
     }
 
     private String loginBody(String password) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (Json json = new Json(bytes)) {
-            json.object(() -> json.text("name", address.user()).text("password", password));
+        StringWriter body = new StringWriter();
+        try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), body)) {
+            json.writeStartObject()
+                    .writeStringProperty("name", address.user())
+                    .writeStringProperty("password", password);
+            json.writeEndObject();
         }
-        return bytes.toString(UTF_8);
+        return body.toString();
     }
 
     /** Resolves host names that contain an underscore, because the JDK's HTTP client rejects them. */

@@ -16,6 +16,8 @@ public final class AdminResponse {
 
     private static final String JSON = "application/json";
 
+    private record ErrorJson(String error) {}
+
     private final int status;
     private final String contentType;
     private final byte[] body;
@@ -52,7 +54,7 @@ public final class AdminResponse {
 
     /** Creates a JSON error response. */
     public static AdminResponse error(int status, String message) {
-        return json(status, document -> document.text("error", message));
+        return json(status, new ErrorJson(message));
     }
 
     /** Returns a copy with an additional header. */

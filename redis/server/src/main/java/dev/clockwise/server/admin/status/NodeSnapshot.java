@@ -5,13 +5,11 @@ import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.internal.liveness.NodeStatus;
 import dev.clockwise.router.internal.node.ConnectionStatus;
 import dev.clockwise.router.internal.table.RoutingTable;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,16 +106,5 @@ public record NodeSnapshot(
     /** Returns why the node is not up, or an empty string if it is. */
     public String cause() {
         return status.state() == NodeState.UP && isUp() ? "" : status.why();
-    }
-
-    /** Writes the snapshot into the current JSON object. */
-    public void write(Json json) {
-        json.text("state", stateName()).text("cause", cause().isEmpty() ? null : cause());
-        Map<String, Integer> counts = new TreeMap<>();
-        connections.forEach(connection -> counts.merge(connection.state(), 1, Integer::sum));
-        json.object("connections", () -> counts.forEach((state, count) -> json.number(state, count)))
-                .number("waiting", queuedRequests())
-                .number("unanswered", inFlightRequests());
-        json.objectOrNull("replication", replica, replicaState -> replicaState.write(json));
     }
 }

@@ -4,7 +4,6 @@ import dev.clockwise.Node;
 import dev.clockwise.router.internal.replication.ReplicationMeter;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.document.Member;
-import dev.clockwise.topology.internal.json.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +24,5 @@ public record ReplicaSnapshot(Member member, long hintedKeys, long resyncedKeys)
                 .map(member -> new ReplicaSnapshot(
                         member, meter.hints(node.id()), member.isJoining() ? meter.resyncedKeys(node.id()) : 0))
                 .orElse(null);
-    }
-
-    /** Writes the state into the current JSON object. */
-    void write(Json json) {
-        json.text("state", member.state().word())
-                .number("since", member.since())
-                .text("missing", member.missing().word())
-                .number("hints", hintedKeys)
-                .number("refilled", resyncedKeys);
     }
 }
