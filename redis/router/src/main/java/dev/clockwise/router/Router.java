@@ -16,6 +16,7 @@ import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.TopologySource;
 import dev.clockwise.wire.internal.Limits;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.resp.Value;
@@ -155,17 +156,13 @@ public final class Router implements AutoCloseable {
         return spec != null
                         && (changesDatabase
                                 || NEEDS_CONNECTION.contains(spec.routingMode(request))
-                                || CONNECTION_STATE_COMMANDS.contains(spec.name()))
+                                || spec.has(CommandTrait.CHANGES_CONNECTION))
                 ? "ERR '" + spec.name() + "' needs a dedicated connection: use connection(); nothing was sent"
                 : null;
     }
 
     private static final Set<RoutingMode> NEEDS_CONNECTION =
             Set.of(RoutingMode.TRANSACTION, RoutingMode.BLOCKING, RoutingMode.SUBSCRIBE);
-
-    /** Commands that would change the shared connection for all callers. */
-    private static final Set<String> CONNECTION_STATE_COMMANDS =
-            Set.of("hello", "auth", "reset", "quit", "client|setname");
 
     static byte[][] requireCommandName(byte[][] arguments) {
         if (arguments.length == 0) {

@@ -20,6 +20,7 @@ import dev.clockwise.router.internal.resharding.RecentPlacements;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.reply.ClientEntry;
 import dev.clockwise.wire.internal.reply.ClientName;
 import dev.clockwise.wire.internal.reply.MonitorLine;
@@ -142,7 +143,7 @@ public final class TrafficCheck {
 
         @Override
         public void onCommand(MonitorLine line) {
-            if (line.command().equals("client") && line.word(1).equals("SETNAME")) {
+            if (CommandId.of(line.command()) == CommandId.CLIENT && line.word(1).equals("SETNAME")) {
                 identify(line.client(), line.word(2));
             } else if (line.word(1).equals(NodeClientFactory.FENCE_KEY)) {
                 processes.putIfAbsent(line.client(), ""); // Redis 6.2 hides CLIENT, but not the fence check
@@ -181,7 +182,8 @@ public final class TrafficCheck {
 
     private void check(Operation operation) {
         String process = processes.getOrDefault(operation.client(), "");
-        if (process.startsWith(ClientName.MOVER_PREFIX) || operation.command().equals("memory|usage")) {
+        if (process.startsWith(ClientName.MOVER_PREFIX)
+                || CommandId.of(operation.command()) == CommandId.MEMORY_USAGE) {
             return;
         }
         uncheckedReason = null;

@@ -5,6 +5,8 @@ import static dev.clockwise.mover.server.AsyncLoops.done;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.client.NodeClientFactory;
 import dev.clockwise.mover.key.Key;
+import dev.clockwise.wire.internal.command.CommandId;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,10 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class DirtyMemberTracker {
     private static final long MAX_MEMORY_BYTES = 64 << 20;
     private static final Set<String> TYPES = Set.of("hash", "set", "zset");
-
-    /** The commands for which every argument after the key is taken as a member. */
-    private static final Set<String> MEMBER_LIST_COMMANDS = Set.of(
-            "sadd srem zrem hdel hgetdel hgetex hsetex hexpire hpexpire hexpireat hpexpireat hpersist".split(" ", -1));
 
     private final NodeClientFactory clientFactory;
     private final Node node;
@@ -89,17 +87,17 @@ public final class DirtyMemberTracker {
 
     private void onWrite(String command, List<Key> arguments) {
         int last = arguments.size() - 1;
-        switch (command) {
-            case "hset", "hmset", "hsetnx", "hincrby", "hincrbyfloat" -> markDirty(arguments, last - 1, 2);
-            case "zadd", "zincrby" -> markDirty(arguments, last, 2);
-            case "geoadd" -> markDirty(arguments, last, 3);
-            case "smove" -> arguments.subList(0, 2).forEach(key -> markDirty(key, arguments.get(2)));
-            case "expire", "pexpire", "expireat", "pexpireat", "persist" -> {} // the expiry is always copied
-            case "swapdb" -> abandonAll("a client ran SWAPDB");
+        switch (CommandId.of(command)) {
+            case ZADD, ZINCRBY -> markDirty(arguments, last, 2);
+            case GEOADD -> markDirty(arguments, last, 3);
+            case SMOVE -> arguments.subList(0, 2).forEach(key -> markDirty(key, arguments.get(2)));
+            case SWAPDB -> abandonAll("a client ran SWAPDB");
             default -> {
-                if (MEMBER_LIST_COMMANDS.contains(command)) {
+                if (CommandTrait.TAKES_FIELD_VALUE_PAIRS.appliesTo(command)) {
+                    markDirty(arguments, last - 1, 2);
+                } else if (CommandTrait.TAKES_MEMBER_LIST.appliesTo(command)) {
                     markDirty(arguments, last, 1);
-                } else {
+                } else if (!CommandTrait.CHANGES_ONLY_EXPIRY.appliesTo(command)) { // the expiry is always copied
                     arguments.stream()
                             .filter(this::isTracked)
                             .forEach(key ->

@@ -5,11 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.clockwise.Placement;
 import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.wire.internal.command.CommandId;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.DataType;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,9 +24,6 @@ import java.util.stream.Stream;
  * @param keys the keys and channels, with one character per byte; never empty
  */
 public record Operation(Kind kind, String command, DataType type, String client, int database, List<String> keys) {
-    /** Tools send these for every key, so they say nothing about the application. */
-    private static final Set<String> INSPECTION_COMMANDS = Set.of("type", "ttl", "pttl", "dump", "memory|usage");
-
     /** What an operation requires of the placement. */
     public enum Kind {
         /** A command that the router splits by key. */
@@ -89,13 +87,13 @@ public record Operation(Kind kind, String command, DataType type, String client,
     /** Returns whether this is a single command that shows how an application uses its keys. */
     public boolean showsUse() {
         return (kind == Kind.SPLIT || kind == Kind.COMMAND || kind == Kind.BLOCKING)
-                && !INSPECTION_COMMANDS.contains(command)
-                && !command.startsWith("object|");
+                && !CommandTrait.INSPECTS_KEY.appliesTo(command);
     }
 
     /** Returns whether the router would split this write, which is atomic on one node. */
     public boolean isSplitWrite(Placement placement) {
-        return command.equals("mset") && firstSeparateKey(placement).isPresent();
+        return CommandId.of(command) == CommandId.MSET
+                && firstSeparateKey(placement).isPresent();
     }
 
     public String patternStart() {

@@ -2,9 +2,10 @@ package dev.clockwise.mover.traffic;
 
 import dev.clockwise.Topology;
 import dev.clockwise.topology.internal.text.Formatting;
-import dev.clockwise.wire.internal.command.ClientProbes;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.Refusal;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.reply.ClientEntry;
@@ -32,8 +33,6 @@ public final class RouterRequirements {
 
     /** The default of {@code limits.request} with a heap of 256 MiB. */
     private static final int LARGE_VALUE_BYTES = 32 << 20;
-
-    private static final Set<String> SERVER_COMMANDS = Set.of("monitor", "sync", "psync", "replconf");
 
     private final SortedMap<String, String> unsupported = new TreeMap<>();
     private final SortedSet<String> unknown = new TreeSet<>();
@@ -66,7 +65,7 @@ public final class RouterRequirements {
             return;
         }
         blockedClients.remove(line.client());
-        if (spec.name().equals("sadd") && indexedKeys.size() < MAX_ENTRIES) {
+        if (spec.id() == CommandId.SADD && indexedKeys.size() < MAX_ENTRIES) {
             int end = KeyNames.segmentEnd(line.word(1), 0);
             if (end > 0 && line.word(2).regionMatches(0, line.word(1), 0, end)) {
                 indexedKeys.put(line.word(1).substring(0, end), line.word(2));
@@ -74,18 +73,18 @@ public final class RouterRequirements {
         }
         unixSocket |= line.client().startsWith("unix:");
         largestValue = Math.max(largestValue, line.longestWord());
-        if (refusal != null && !ClientProbes.contains(spec.name())) {
+        if (refusal != null && !spec.has(CommandTrait.CLIENT_PROBE)) {
             reject(Operation.displayName(spec.name()), refusal.reasonAndRemedy());
         } else if (spec.isSingleNodeOnly()) {
             reject(Operation.displayName(spec.name()), spec.singleNodeRefusal().reasonAndRemedy());
         }
-        if (!client.equals(line.client()) || spec.name().equals("multi")) {
+        if (!client.equals(line.client()) || spec.id() == CommandId.MULTI) {
             notTransactional = null;
         }
-        if (spec.name().equals("exec") && notTransactional != null) {
+        if (spec.id() == CommandId.EXEC && notTransactional != null) {
             reject(Operation.displayName(notTransactional) + " in MULTI", "send it outside the transaction");
         } else if ((spec.routingMode() != RoutingMode.TRANSACTION && !spec.isAllowedInTransaction())
-                || (spec.name().equals("select") && line.database() != lastDatabase)) {
+                || (spec.id() == CommandId.SELECT && line.database() != lastDatabase)) {
             notTransactional = spec.name();
         }
         client = line.client();
@@ -95,7 +94,7 @@ public final class RouterRequirements {
     void addUnknown(MonitorLine line) {
         addDatabase(line.database());
         String subcommand = line.command() + "|" + line.word(1).toLowerCase(Locale.ROOT);
-        if (!ClientProbes.contains(subcommand) && unknown.size() < MAX_ENTRIES) {
+        if (!CommandTrait.CLIENT_PROBE.appliesTo(subcommand) && unknown.size() < MAX_ENTRIES) {
             unknown.add(Operation.displayName(line.command()));
         }
     }
@@ -130,12 +129,10 @@ public final class RouterRequirements {
 
     /** Adds a command that the server's statistics have counted. */
     void addCounted(CommandSpec spec) {
-        if (SERVER_COMMANDS.contains(spec.name()) || ClientProbes.contains(spec.name())) {
+        if (spec.has(CommandTrait.STREAMS_COMMANDS) || spec.has(CommandTrait.CLIENT_PROBE)) {
             return;
         }
-        if (spec.routingMode() == RoutingMode.REFUSED
-                || spec.isSingleNodeOnly()
-                || spec.name().equals("config|set")) {
+        if (spec.routingMode() == RoutingMode.REFUSED || spec.isSingleNodeOnly() || spec.id() == CommandId.CONFIG_SET) {
             calledEarlier.add(Operation.displayName(spec.name()));
         }
     }

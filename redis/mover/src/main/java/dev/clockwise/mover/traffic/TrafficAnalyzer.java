@@ -3,6 +3,7 @@ package dev.clockwise.mover.traffic;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.mover.traffic.Operation.Kind;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
@@ -160,18 +161,17 @@ public final class TrafficAnalyzer {
     }
 
     private void analyze(CommandSpec spec, Request request, MonitorLine line, List<String> keys, boolean inScript) {
-        String name = spec.name();
         switch (spec.routingMode(request)) {
             case CHANNEL -> {} // a channel matters only in a script or transaction
-            case SPLIT -> emit(Kind.SPLIT, name, spec.dataType(), keys);
-            case BLOCKING -> emit(Kind.BLOCKING, name, spec.dataType(), keys);
-            default -> emit(spec.isScript() ? Kind.SCRIPT : Kind.COMMAND, name, spec.dataType(), keys);
+            case SPLIT -> emit(Kind.SPLIT, spec.name(), spec.dataType(), keys);
+            case BLOCKING -> emit(Kind.BLOCKING, spec.name(), spec.dataType(), keys);
+            default -> emit(spec.isScript() ? Kind.SCRIPT : Kind.COMMAND, spec.name(), spec.dataType(), keys);
         }
-        switch (name) {
-            case "multi" -> transactions.begin();
-            case "watch" -> transactions.watch(keys);
-            case "unwatch" -> transactions.unwatch();
-            case "exec", "discard", "reset" -> transactions.end(name.equals("exec"));
+        switch (spec.id()) {
+            case MULTI -> transactions.begin();
+            case WATCH -> transactions.watch(keys);
+            case UNWATCH -> transactions.unwatch();
+            case EXEC, DISCARD, RESET -> transactions.end(spec.id() == CommandId.EXEC);
             default -> {
                 Kind batch = spec.kind() == CommandKind.OVERWRITE ? Kind.SET_BATCH : Kind.BATCH;
                 Kind simplest = line.complete() && spec.isPlainWrite(request) ? batch : Kind.TRANSACTION;
@@ -179,26 +179,26 @@ public final class TrafficAnalyzer {
                         simplest, spec.isScript() && keys.isEmpty() ? List.of("") : keys, inScript || spec.isScript());
             }
         }
-        if (inScript || name.startsWith("sort")) {
-            for (String pattern : patterns(name, line)) {
+        if (inScript || spec.id() == CommandId.SORT || spec.id() == CommandId.SORT_RO) {
+            for (String pattern : patterns(spec, line)) {
                 List<String> related = new ArrayList<>(keys);
                 related.add(scriptKeys.isEmpty() ? "" : scriptKeys.get(0));
                 if (pattern.indexOf('{') >= 0) {
                     related.add(pattern); // for its hash tag
                 }
                 related.add(pattern.split("[*?\\[\\\\]", 2)[0]);
-                emit(Kind.PATTERN, name, DataType.PLAIN, related);
+                emit(Kind.PATTERN, spec.name(), DataType.PLAIN, related);
             }
         }
     }
 
     /** Returns the patterns of the keys that a command uses without naming them. */
-    private static List<String> patterns(String command, MonitorLine line) {
-        return switch (command) {
-            case "keys" -> List.of(line.word(1));
-            case "flushdb", "flushall", "randomkey", "dbsize" -> List.of("*");
-            case "scan" -> List.of(optionValues(line, "(?i)match").findFirst().orElse("*"));
-            case "sort", "sort_ro" ->
+    private static List<String> patterns(CommandSpec spec, MonitorLine line) {
+        return switch (spec.id()) {
+            case KEYS -> List.of(line.word(1));
+            case FLUSHDB, FLUSHALL, RANDOMKEY, DBSIZE -> List.of("*");
+            case SCAN -> List.of(optionValues(line, "(?i)match").findFirst().orElse("*"));
+            case SORT, SORT_RO ->
                 optionValues(line, "(?i)by|get")
                         .filter(value -> value.contains("*"))
                         .toList();
@@ -313,11 +313,11 @@ public final class TrafficAnalyzer {
 
     private boolean canCombineKeys(String command) {
         CommandSpec spec = table.find(command);
-        return command.equals("exec")
-                || (spec != null
-                        && spec.kind() != CommandKind.KEYLESS
-                        && spec.singleKeyIndex() == 0
-                        && spec.routingMode() != RoutingMode.SPLIT);
+        return spec != null
+                && (spec.id() == CommandId.EXEC
+                        || (spec.kind() != CommandKind.KEYLESS
+                                && spec.singleKeyIndex() == 0
+                                && spec.routingMode() != RoutingMode.SPLIT));
     }
 
     /** Reports the script or transaction in which the lines end. */

@@ -17,6 +17,7 @@ import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.Refusal;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 import dev.clockwise.wire.internal.command.RoutingMode;
@@ -125,17 +126,16 @@ public abstract class AbstractBackend implements Backend {
         switch (command.routingMode()) {
             case KEYED, SPLIT -> sendKeyed(command, joiner);
             case EVERY ->
-                broadcast(command, needsOnlyReachableNodes(command.spec()) ? skippingUnreachable(joiner) : joiner);
+                broadcast(
+                        command,
+                        command.spec().has(CommandTrait.SKIPS_UNREACHABLE_NODES)
+                                ? skippingUnreachable(joiner)
+                                : joiner);
             case ANY, CHANNEL -> sendPlan(command, plan(command), joiner);
             default ->
                 throw new IllegalArgumentException(
                         command.spec().name() + " has a routing mode that send() does not support");
         }
-    }
-
-    /** Returns true for the broadcast that client libraries send before a script, whatever its keys are. */
-    protected static boolean needsOnlyReachableNodes(CommandSpec spec) {
-        return spec.name().equals("script|load");
     }
 
     /** Returns a joiner that ignores unreachable nodes, unless all are. They receive a missed script later. */
@@ -170,8 +170,8 @@ public abstract class AbstractBackend implements Backend {
     /** Sends a command to every node. */
     protected void broadcast(Command command, ReplyJoiner joiner) {
 
-        switch (command.spec().name()) {
-            case "script|kill", "function|kill" -> killScript(command, plan(command), joiner);
+        switch (command.spec().id()) {
+            case SCRIPT_KILL, FUNCTION_KILL -> killScript(command, plan(command), joiner);
             default -> sendPlan(command, planBroadcast(command), joiner);
         }
     }

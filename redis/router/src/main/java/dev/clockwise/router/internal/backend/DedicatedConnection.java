@@ -13,6 +13,7 @@ import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.io.Futures;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.resp.Value;
@@ -99,7 +100,7 @@ public final class DedicatedConnection {
 
     /** Sends a client's WATCH. The client receives the result, unless an interceptor returns true. */
     public void watch(Command watch, Predicate<ByteBuf> interceptReply, Predicate<Failure> interceptFailure) {
-        if (!watch.spec().name().equals("watch")) {
+        if (watch.spec().id() != CommandId.WATCH) {
             throw new IllegalArgumentException(watch.spec().name() + " must be sent through the backend");
         }
         Call call = new RelayedCall(watch.pending(), watch.request().frame().retainedDuplicate(), false) {

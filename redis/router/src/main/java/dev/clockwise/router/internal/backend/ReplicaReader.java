@@ -18,10 +18,10 @@ import dev.clockwise.router.internal.reads.Shard;
 import dev.clockwise.router.internal.route.ReplicaSet;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandKind;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,24 +33,6 @@ public final class ReplicaReader {
     /** Fails a call whose command must be planned again for the primaries. */
     static final Failure RETRY_ON_PRIMARY =
             new Failure(Failure.Kind.STALE, "a replica could not serve this read: send it again");
-
-    /**
-     * Reads that update or report state that Redis does not replicate: access times, memory layout, and the delivery
-     * counts and idle times of consumer groups, which DUMP also contains.
-     */
-    private static final Set<String> PRIMARY_ONLY = Set.of(
-            "touch",
-            "pfcount",
-            "dump",
-            "memory|usage",
-            "object|encoding",
-            "object|freq",
-            "object|idletime",
-            "object|refcount",
-            "xinfo|consumers",
-            "xinfo|groups",
-            "xinfo|stream",
-            "xpending");
 
     private final FleetLoop loop;
     private final ReadPolicy policy;
@@ -73,7 +55,7 @@ public final class ReplicaReader {
                 && !command.ignoresReadPolicy()
                 && !command.client().isPipelinedBehindWrite()
                 && !command.client().isWatching()
-                && !PRIMARY_ONLY.contains(command.spec().name());
+                && !command.spec().has(CommandTrait.PRIMARY_ONLY);
     }
 
     /** Selects a node of a replicated ring that has an in-sync copy of all the keys, and records it in the command. */

@@ -9,6 +9,7 @@ import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.io.Futures;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.internal.resp.RespWriter;
@@ -78,17 +79,19 @@ public final class Subscriptions {
         List<String> names = IntStream.range(1, request.argumentCount())
                 .mapToObj(i -> request.argument(i).toString(StandardCharsets.ISO_8859_1))
                 .toList();
-        for (Topic.Kind kind : Topic.Kind.values()) {
-            if (spec.name().equals(kind.subscribeCommand())) {
-                if (dedicated && dedicatedHub == null) {
-                    dedicatedHub = hub.createDedicated();
-                }
-                new PendingSubscribe(this, pending)
-                        .start(dedicatedHub == null ? hub : dedicatedHub, table, kind, names);
-            } else if (spec.name().equals(kind.unsubscribeCommand())) {
-                unsubscribe(kind, names.isEmpty() ? List.copyOf(topicsOf(kind).keySet()) : names, pending);
-            }
+        Topic.Kind kind = switch (spec.id()) {
+            case PSUBSCRIBE, PUNSUBSCRIBE -> Topic.Kind.PATTERN;
+            case SSUBSCRIBE, SUNSUBSCRIBE -> Topic.Kind.SHARD;
+            default -> Topic.Kind.CHANNEL;
+        };
+        if (spec.has(CommandTrait.UNSUBSCRIBES)) {
+            unsubscribe(kind, names.isEmpty() ? List.copyOf(topicsOf(kind).keySet()) : names, pending);
+            return;
         }
+        if (dedicated && dedicatedHub == null) {
+            dedicatedHub = hub.createDedicated();
+        }
+        new PendingSubscribe(this, pending).start(dedicatedHub == null ? hub : dedicatedHub, table, kind, names);
     }
 
     private Map<String, Topic> topicsOf(Topic.Kind kind) {
@@ -191,16 +194,14 @@ public final class Subscriptions {
 
     /** Returns the error for a command that subscriber mode forbids, or null. */
     public @Nullable RouterError checkAllowed(CommandSpec spec) {
-        if (!isInSubscriberMode() || spec.routingMode() == RoutingMode.SUBSCRIBE) {
+        if (!isInSubscriberMode()
+                || spec.routingMode() == RoutingMode.SUBSCRIBE
+                || spec.has(CommandTrait.ALLOWED_WHILE_SUBSCRIBED)) {
             return null;
         }
-        return switch (spec.name()) {
-            case "ping", "quit", "reset" -> null;
-            default ->
-                ErrorPrefix.ERR.error("Can't execute '" + spec.name()
-                        + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
-                        + " are allowed in this context");
-        };
+        return ErrorPrefix.ERR.error("Can't execute '" + spec.name()
+                + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
+                + " are allowed in this context");
     }
 
     /** Writes a message to the client, taking ownership of the buffer. See {@link ClientSession#writeMessage}. */

@@ -15,6 +15,7 @@ import dev.clockwise.router.internal.command.session.LocalCommands;
 import dev.clockwise.router.internal.command.session.RedisClient;
 import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.route.RefusedException;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 
@@ -59,25 +60,25 @@ final class CommandDispatcher {
         CommandSpec spec = command.spec();
         // Commands whose replies are merged with ReplyAggregation.FIRST modify the nodes, for example FLUSHALL and
         // SCRIPT LOAD.
-        if (spec.aggregation() == ReplyAggregation.FIRST || spec.name().equals("dbsize")) {
+        if (spec.aggregation() == ReplyAggregation.FIRST || spec.id() == CommandId.DBSIZE) {
             backend.planner().holdDuringCutover();
         }
-        switch (spec.name()) {
-            case "keys" -> listing.handleKeys(command, backend);
-            case "randomkey" -> listing.randomKey(command, backend);
-            case "slowlog|get" -> SlowLog.get(command, backend);
-            case "module|list" -> Modules.list(command, backend);
-            case "config|get" -> {
+        switch (spec.id()) {
+            case KEYS -> listing.handleKeys(command, backend);
+            case RANDOMKEY -> listing.randomKey(command, backend);
+            case SLOWLOG_GET -> SlowLog.get(command, backend);
+            case MODULE_LIST -> Modules.list(command, backend);
+            case CONFIG_GET -> {
                 if (!ConfigCommands.tryAnswerLocally(command)) {
                     backend.send(command, ReplyMerger::join);
                 }
             }
-            case "pubsub|numsub", "pubsub|shardnumsub" -> {
+            case PUBSUB_NUMSUB, PUBSUB_SHARDNUMSUB -> {
                 if (!SubscriberCounts.trySend(command, backend)) {
                     backend.send(command, ReplyMerger::join);
                 }
             }
-            case "config|set" -> ConfigCommands.set(command, backend);
+            case CONFIG_SET -> ConfigCommands.set(command, backend);
             default -> backend.send(command, ReplyMerger::join);
         }
     }

@@ -24,8 +24,10 @@ import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.router.internal.table.TableWatcher;
 import dev.clockwise.wire.internal.Limits;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.Refusal;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
@@ -131,7 +133,7 @@ public final class RedisCommands {
         boolean inTransaction = client.transaction().isOpen();
         RoutingMode routingMode = spec == null
                 ? RoutingMode.REFUSED
-                : inTransaction && !LocalCommands.bypassesTransaction(spec)
+                : inTransaction && !spec.has(CommandTrait.BYPASSES_TRANSACTION)
                         ? RoutingMode.TRANSACTION
                         : spec.routingMode(request);
         // A new routing table may use a different connection to the same server, on which this request could overtake
@@ -199,13 +201,13 @@ public final class RedisCommands {
         return switch (routingMode) {
             case BLOCKING, SUBSCRIBE -> true;
             case TRANSACTION ->
-                spec.name().equals("watch")
-                        || (spec.name().equals("exec") && client.transaction().needsDedicatedConnection(backend));
+                spec.id() == CommandId.WATCH
+                        || (spec.id() == CommandId.EXEC && client.transaction().needsDedicatedConnection(backend));
             case LOCAL ->
-                Set.of("hello", "auth", "reset", "script|exists").contains(spec.name())
+                spec.has(CommandTrait.WAITS_FOR_EARLIER_REPLIES)
                         || Databases.selectsAnother(
                                 spec, request, client.session().database());
-            case REFUSED -> spec.name().equals("wait");
+            case REFUSED -> spec.id() == CommandId.WAIT;
             default -> backend.requiresEmptyPipeline(spec) || backend.planner().requiresIsolation(spec, routingMode);
         };
     }
@@ -215,7 +217,7 @@ public final class RedisCommands {
         if (!spec.acceptsArgumentCount(request.argumentCount())) {
             return RouterError.asInRedis(spec.arityError());
         }
-        if (!client.session().requests().isLoggedIn() && !AuthCommands.isAllowedBeforeAuth(spec)) {
+        if (!client.session().requests().isLoggedIn() && !spec.has(CommandTrait.ALLOWED_BEFORE_AUTH)) {
             return AuthCommands.NOAUTH_ERROR;
         }
         if (clientPolicy.compatibility().denies(spec)) {
@@ -232,7 +234,7 @@ public final class RedisCommands {
             backend.planner().onSingleNodeCommand(spec);
         }
         if (spec.routingMode() == RoutingMode.EVERY
-                && spec.name().startsWith("slowlog|")
+                && spec.has(CommandTrait.USES_SLOW_LOG)
                 && !clientPolicy.slowlogUsers().contains(client.user())) {
             return ErrorPrefix.NOPERM
                     .error("user " + client.user()

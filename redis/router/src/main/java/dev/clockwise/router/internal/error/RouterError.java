@@ -1,6 +1,6 @@
 package dev.clockwise.router.internal.error;
 
-import dev.clockwise.wire.internal.command.ClientProbes;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.Refusal;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -95,7 +95,8 @@ public record RouterError(
 
     /** Sets the command. If that is a harmless probe which is unsupported or denied, the reason changes too. */
     public RouterError withCommand(String name) {
-        boolean isProbe = (reason == Reason.UNSUPPORTED || reason == Reason.DENIED) && ClientProbes.contains(name);
+        boolean isProbe =
+                (reason == Reason.UNSUPPORTED || reason == Reason.DENIED) && CommandTrait.CLIENT_PROBE.appliesTo(name);
         return new RouterError(
                 prefix, isProbe ? Reason.PROBE : reason, name, problem, remedy, discardsTransaction, isOutage);
     }

@@ -21,18 +21,11 @@ public record CacheableRead(String command, Value.@Nullable Text field) {
     private static final CacheableRead GET = new CacheableRead("get", null);
     private static final CacheableRead HGETALL = new CacheableRead("hgetall", null);
 
-    /** Returns whether the near cache supports a command. */
-    public static boolean isCacheable(CommandSpec spec) {
-        return spec.name().equals("get")
-                || spec.name().equals("hget")
-                || spec.name().equals("hgetall");
-    }
-
-    /** Returns the read for a request, which must be cacheable. */
+    /** Returns the read for a request, which must be {@code CACHEABLE}. */
     public static CacheableRead of(CommandSpec spec, Request request) {
-        return switch (spec.name()) {
-            case "get" -> GET;
-            case "hgetall" -> HGETALL;
+        return switch (spec.id()) {
+            case GET -> GET;
+            case HGETALL -> HGETALL;
             default -> new CacheableRead("hget", new Value.Text(ByteBufUtil.getBytes(request.argument(2))));
         };
     }

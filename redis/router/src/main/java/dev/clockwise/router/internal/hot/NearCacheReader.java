@@ -11,6 +11,7 @@ import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.ArrayList;
@@ -166,7 +167,7 @@ public final class NearCacheReader {
         long lastAnswered = command.sequence() - command.session().inFlight();
         if (key == null
                 || !cache.tracks(key, table)
-                || !CacheableRead.isCacheable(command.spec())
+                || !command.spec().has(CommandTrait.CACHEABLE)
                 || planner.requiresReplication(command.spec())
                 || client.isWatching()
                 || command.sequence() != client.lastCommandSequence()

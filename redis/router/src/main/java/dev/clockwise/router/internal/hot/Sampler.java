@@ -6,6 +6,7 @@ import dev.clockwise.router.internal.route.KeyOwners;
 import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -51,7 +52,7 @@ public final class Sampler {
                 spec.kind() == CommandKind.KEYLESS ? List.of() : planner.keys().copyAllIfKnown(spec, request);
         KeySampleSink.Access access = spec.kind() != CommandKind.READ
                 ? KeySampleSink.Access.WRITE
-                : database == 0 && CacheableRead.isCacheable(spec) && !planner.requiresReplication(spec)
+                : database == 0 && spec.has(CommandTrait.CACHEABLE) && !planner.requiresReplication(spec)
                         ? KeySampleSink.Access.CACHEABLE
                         : KeySampleSink.Access.READ;
         for (byte[] key : keys) {

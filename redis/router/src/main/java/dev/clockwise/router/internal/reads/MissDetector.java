@@ -1,6 +1,7 @@
 package dev.clockwise.router.internal.reads;
 
 import dev.clockwise.router.internal.connection.RedisProtocol;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.internal.resp.ValueParser;
@@ -13,12 +14,12 @@ public final class MissDetector {
     /** Returns whether a missing key always shows in the reply. It does not in that of a script or of SUNION. */
     public static boolean supports(CommandSpec spec, Request request) {
         // A multi-key command with a single argument, such as EXISTS, has only one key.
-        return spec.singleKeyIndex() > 0 || spec.name().equals("mget") || request.argumentCount() == 2;
+        return spec.singleKeyIndex() > 0 || spec.id() == CommandId.MGET || request.argumentCount() == 2;
     }
 
     /** Returns whether the reply to a {@linkplain #supports supported} command may stand for a missing key. */
     public static boolean mayBeMiss(CommandSpec spec, ByteBuf reply) {
-        return spec.name().equals("mget")
+        return spec.id() == CommandId.MGET
                 ? ValueParser.elements(reply).stream().anyMatch(RedisProtocol::isNil)
                 : startsWithEmptyValue(reply, reply.readerIndex());
     }

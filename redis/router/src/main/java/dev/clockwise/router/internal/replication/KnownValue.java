@@ -35,10 +35,10 @@ public final class KnownValue {
         if (request.frame().readableBytes() > MAX_REQUEST_BYTES) {
             return null;
         }
-        return switch (spec.name()) {
-            case "set" -> ofSet(request);
-            case "setex" -> expiring(request, 3, 2, TimeUnit.SECONDS);
-            case "psetex" -> expiring(request, 3, 2, TimeUnit.MILLISECONDS);
+        return switch (spec.id()) {
+            case SET -> ofSet(request);
+            case SETEX -> expiring(request, 3, 2, TimeUnit.SECONDS);
+            case PSETEX -> expiring(request, 3, 2, TimeUnit.MILLISECONDS);
             default -> null;
         };
     }

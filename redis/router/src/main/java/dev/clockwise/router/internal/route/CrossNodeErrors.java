@@ -11,6 +11,7 @@ import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,10 +32,6 @@ public final class CrossNodeErrors {
     private static final int MAX_LISTED_KEYS = 4;
 
     private static final String DOC_HINT = "; docs/reference/frameworks.md has the setting for each framework";
-
-    /** The commands that the router does not split, but which a client can replace with one command for each key. */
-    private static final Pattern SEPARABLE =
-            Pattern.compile("b[lr]pop|bzpop(min|max)|b?[lz]mpop|xread(group)?|json\\.m[gs]et|ts\\.madd");
 
     private CrossNodeErrors() {}
 
@@ -122,7 +118,7 @@ public final class CrossNodeErrors {
         if (spec.routingMode() == RoutingMode.SPLIT) {
             return ", or send it outside the transaction";
         }
-        return SEPARABLE.matcher(spec.name()).matches() ? ", or send " + separateCommands : "";
+        return spec.has(CommandTrait.SEPARABLE) ? ", or send " + separateCommands : "";
     }
 
     /** Lists the first keys of a request, each followed by its location. */

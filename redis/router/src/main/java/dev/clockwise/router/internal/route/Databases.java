@@ -5,6 +5,7 @@ import dev.clockwise.router.internal.error.Reason;
 import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.liveness.FailurePolicy;
 import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ public final class Databases {
 
     /** Returns whether a request is a SELECT of anything but the given database. */
     public static boolean selectsAnother(CommandSpec spec, Request request, int database) {
-        return spec.name().equals("select")
+        return spec.id() == CommandId.SELECT
                 && request.argumentCount() == 2
                 && !request.argumentEquals(1, Integer.toString(database));
     }

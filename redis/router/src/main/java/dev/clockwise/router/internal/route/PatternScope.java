@@ -4,6 +4,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.hash.HashTag;
 import dev.clockwise.internal.placement.InternalPlacement;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import io.netty.buffer.ByteBufUtil;
@@ -43,7 +44,7 @@ public record PatternScope(byte[] key, boolean isCertain) {
 
     /** Returns the scope of a SCAN or KEYS, or null if it addresses sharded keys. */
     public static @Nullable PatternScope of(Placement placement, CommandSpec spec, Request request) {
-        int pattern = spec.name().equals("keys") ? 1 : 0;
+        int pattern = spec.id() == CommandId.KEYS ? 1 : 0;
         for (int i = 2; i + 1 < request.argumentCount(); i += 2) {
             pattern = request.argumentEquals(i, "match") ? i + 1 : pattern;
         }

@@ -11,8 +11,10 @@ import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
@@ -212,7 +214,7 @@ public class RoutePlanner {
     public final boolean requiresIsolation(CommandSpec spec, RoutingMode mode) {
         return (mode == RoutingMode.EVERY || mode == RoutingMode.SCAN)
                 && table.serving().size() > 1
-                && (spec.name().startsWith("flush")
+                && (spec.has(CommandTrait.FLUSHES)
                         || table.oneNodePerServer().size() < table.serving().size());
     }
 
@@ -261,7 +263,7 @@ public class RoutePlanner {
     public final Node channelNode(CommandSpec spec, Request request) {
         keys.find(spec, request);
         byte[] channel = keys.copy(request, 0);
-        byte[] key = spec.name().equals("publish")
+        byte[] key = spec.id() == CommandId.PUBLISH
                 ? Notifications.keyOf(
                         new String(channel, StandardCharsets.ISO_8859_1),
                         () -> ByteBufUtil.getBytes(request.argument(2)))

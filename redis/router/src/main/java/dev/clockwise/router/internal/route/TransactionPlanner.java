@@ -2,6 +2,7 @@ package dev.clockwise.router.internal.route;
 
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ public class TransactionPlanner {
      * Returns whether the command is a PUBLISH that any node can execute, because messages are broadcast to all nodes.
      */
     protected final boolean runsOnAnyNode(CommandSpec spec) {
-        return planner.table().broadcastsMessages() && spec.name().equals("publish");
+        return planner.table().broadcastsMessages() && spec.id() == CommandId.PUBLISH;
     }
 
     /**

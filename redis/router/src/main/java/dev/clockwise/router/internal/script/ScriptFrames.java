@@ -1,5 +1,6 @@
 package dev.clockwise.router.internal.script;
 
+import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.internal.resp.ReadBuffers;
@@ -27,12 +28,12 @@ public final class ScriptFrames {
 
     /** Returns an EVAL or EVAL_RO of this text, with the request's keys and arguments, followed by the extra ones. */
     public static ByteBuf toEval(CommandSpec spec, ByteBuf request, byte[] text, byte[]... extraArguments) {
-        return rewrite(request, spec.name().endsWith("_ro") ? EVAL_RO : EVAL, text, extraArguments);
+        return rewrite(request, spec.kind() == CommandKind.READ ? EVAL_RO : EVAL, text, extraArguments);
     }
 
     /** Like {@link #toEval}, for EVALSHA or EVALSHA_RO. */
     public static ByteBuf toEvalSha(CommandSpec spec, ByteBuf request, byte[] sha, byte[]... extraArguments) {
-        return rewrite(request, spec.name().endsWith("_ro") ? EVALSHA_RO : EVALSHA, sha, extraArguments);
+        return rewrite(request, spec.kind() == CommandKind.READ ? EVALSHA_RO : EVALSHA, sha, extraArguments);
     }
 
     /** Returns the start of the first argument of EVALSHA or FCALL: enough for any SHA or valid function name. */

@@ -3,6 +3,7 @@ package dev.clockwise.router.internal.script;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.clockwise.router.internal.fence.Sha1;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
@@ -110,14 +111,11 @@ public final class ScriptWrapper {
 
     /** Excludes MOVE, whose target database must be checked. */
     private static boolean writesOneKey(CommandSpec spec) {
-        return spec.singleKeyIndex() == 1
-                && spec.kind() != CommandKind.READ
-                && !spec.name().equals("move");
+        return spec.singleKeyIndex() == 1 && spec.kind() != CommandKind.READ && spec.id() != CommandId.MOVE;
     }
 
     private static boolean hasOnlyKeys(CommandSpec spec) {
-        return (spec.routingMode() == RoutingMode.SPLIT && spec.keyStep() == 1)
-                || spec.name().equals("rpoplpush");
+        return (spec.routingMode() == RoutingMode.SPLIT && spec.keyStep() == 1) || spec.id() == CommandId.RPOPLPUSH;
     }
 
     private String wrapped() {

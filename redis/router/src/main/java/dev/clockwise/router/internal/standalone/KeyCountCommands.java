@@ -11,6 +11,7 @@ import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.resp.ValueParser;
 import dev.clockwise.wire.resp.Value;
 import io.netty.buffer.ByteBuf;
@@ -37,7 +38,7 @@ final class KeyCountCommands {
         JoinedReply joined =
                 new JoinedReply(command.pending(), replies -> join(command, table, plan, replies, joiner), 2 * nodes);
         ClientSession session = command.session();
-        int database = command.spec().name().equals("info") ? 0 : session.database(); // INFO corrects only db0
+        int database = command.spec().id() == CommandId.INFO ? 0 : session.database(); // INFO corrects only db0
         for (int i = 0; i < nodes; i++) {
             RoutePlan.Part part = plan.parts().get(i);
             Call reserved = joined.newPartCall(nodes + i, InternalCall.encode(EXISTS), true);

@@ -12,7 +12,9 @@ import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.identity.RouterFlush;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.router.internal.route.RoutePlanner;
-import dev.clockwise.wire.internal.command.ReplyAggregation;
+import dev.clockwise.wire.internal.command.CommandId;
+import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,18 +31,17 @@ public class StandaloneBackend extends AbstractBackend {
 
     @Override
     protected void broadcast(Command command, ReplyJoiner joiner) {
-        String name = command.spec().name();
-        if (name.equals("dbsize") || name.equals("info")) {
+        CommandSpec spec = command.spec();
+        if (spec.id() == CommandId.DBSIZE || spec.id() == CommandId.INFO) {
             KeyCountCommands.send(command, this, plan(command), joiner);
             return;
         }
-        if (name.equals("flushall")
-                || (name.equals("flushdb") && command.session().database() == 0)) {
+        if (spec.id() == CommandId.FLUSHALL
+                || (spec.id() == CommandId.FLUSHDB && command.session().database() == 0)) {
             flush(command, joiner);
             return;
         }
-        if (command.spec().aggregation() == ReplyAggregation.FIRST
-                && name.matches("script\\|(load|flush)|function\\|.*")) {
+        if (spec.has(CommandTrait.CHANGES_SCRIPTS)) {
             table.sharedServers().representativesIn(table.joining()).forEach(node -> sendToJoiningNode(command, node));
         }
         super.broadcast(command, joiner);

@@ -3,7 +3,6 @@ package dev.clockwise.wire.internal.command;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +14,13 @@ public final class CommandSpec {
     /** Returned by {@link #findKeys} if the keys cannot be determined. */
     public static final int REFUSED = -1;
 
-    private static final Pattern SCRIPT_COMMANDS =
-            Pattern.compile("(eval|evalsha|fcall)(_ro)?|(script|function)\\|(load|restore)");
-
-    private static final Set<String> EXPIRY_COMMANDS = Set.of("expire", "pexpire", "expireat", "pexpireat", "persist");
-
-    private static final Pattern POP_COMMANDS =
-            Pattern.compile("b?([lrs]pop|[lz]mpop|zpopmin|zpopmax|lmove|rpoplpush)|xreadgroup");
-
     /** The options of SET that only set an expiry, and take one argument. */
     private static final List<String> SET_EXPIRY_OPTIONS = List.of("ex", "px", "exat", "pxat");
 
     private final CommandMetadata metadata;
     private final RoutingPolicy policy;
+    private final CommandId id;
+    private final Set<CommandTrait> traits;
     private final List<KeySpec> keySpecs;
     private final CommandKind kind;
     private final KeyFinder keyFinder;
@@ -39,20 +32,14 @@ public final class CommandSpec {
     private final int keyStep;
     private final int firstChannelIndex;
     private final boolean singleChannel;
-    private final boolean script;
-    private final boolean runsScript;
-    private final boolean scriptBySha;
-    private final boolean pop;
     private final boolean mayIncreaseMemory;
     private final boolean singleNodeOnly;
 
     CommandSpec(CommandMetadata metadata, RoutingPolicy policy) {
         this.metadata = metadata;
         this.policy = policy;
-        this.script = SCRIPT_COMMANDS.matcher(metadata.name()).matches();
-        this.runsScript = script && !metadata.name().contains("|");
-        this.scriptBySha = script && metadata.name().startsWith("evalsha");
-        this.pop = POP_COMMANDS.matcher(metadata.name()).matches();
+        this.id = CommandId.of(metadata.name());
+        this.traits = CommandTrait.of(metadata.name());
         this.mayIncreaseMemory = metadata.flags().contains("denyoom");
         this.singleNodeOnly = ModuleKeys.isSearchCommand(metadata.name());
         this.keyFinder = KeyFinder.of(metadata.name());
@@ -88,6 +75,16 @@ public final class CommandSpec {
         return metadata.name();
     }
 
+    /** Returns the constant on which to select a command's own handler. */
+    public CommandId id() {
+        return id;
+    }
+
+    /** Returns whether the command has a trait. O(1); does not allocate. */
+    public boolean has(CommandTrait trait) {
+        return traits.contains(trait);
+    }
+
     /** Returns the number of arguments, including the command name. A negative value -n means at least n. */
     public int arity() {
         return metadata.arity();
@@ -108,7 +105,7 @@ public final class CommandSpec {
      * because such options, like NX, GET and IFEQ, depend on or return the existing value.
      */
     public CommandKind kind(Request request) {
-        if (kind != CommandKind.OVERWRITE || !name().equals("set")) {
+        if (kind != CommandKind.OVERWRITE || id != CommandId.SET) {
             return kind;
         }
         for (int i = 3; i < request.argumentCount(); i += 2) {
@@ -131,7 +128,7 @@ public final class CommandSpec {
     /** Returns whether a request may be part of a plain batch: it only overwrites, expires or deletes its keys. */
     public boolean isPlainWrite(Request request) {
         CommandKind effect = kind(request);
-        return effect == CommandKind.OVERWRITE || effect == CommandKind.DELETE || EXPIRY_COMMANDS.contains(name());
+        return effect == CommandKind.OVERWRITE || effect == CommandKind.DELETE || has(CommandTrait.CHANGES_ONLY_EXPIRY);
     }
 
     /** Returns whether the command works only in a fleet with one node, because it searches that node's keys. */
@@ -168,22 +165,22 @@ public final class CommandSpec {
 
     /** Returns whether the command loads or runs a script or function. */
     public boolean isScript() {
-        return script;
+        return runsScript() || has(CommandTrait.LOADS_SCRIPT);
     }
 
     /** Returns whether the command runs a script or function. */
     public boolean runsScript() {
-        return runsScript;
+        return has(CommandTrait.RUNS_SCRIPT);
     }
 
     /** Returns whether the command takes elements from a queue, as a worker does to get a job. */
     public boolean isPop() {
-        return pop;
+        return has(CommandTrait.POPS);
     }
 
     /** Returns whether the command is EVALSHA or EVALSHA_RO. */
     public boolean callsScriptBySha() {
-        return scriptBySha;
+        return id == CommandId.EVALSHA || id == CommandId.EVALSHA_RO;
     }
 
     /**
@@ -192,9 +189,7 @@ public final class CommandSpec {
     public boolean isAllowedInTransaction() {
         return switch (routingMode()) {
             case KEYED, ELEMENT_SCAN, SPLIT, ANY, CHANNEL, BLOCKING -> true;
-            default ->
-                Set.of("ping", "echo", "time", "select", "unwatch", "script|load")
-                        .contains(name());
+            default -> has(CommandTrait.QUEUED_WITHOUT_KEYS);
         };
     }
 
@@ -220,7 +215,7 @@ public final class CommandSpec {
 
     /** Returns the error reply for an invalid argument count. */
     public String arityError() {
-        String prefix = name().equals("exec") ? "EXECABORT Transaction discarded because of: " : "ERR ";
+        String prefix = id == CommandId.EXEC ? "EXECABORT Transaction discarded because of: " : "ERR ";
         return prefix + "wrong number of arguments for '" + name() + "' command";
     }
 

@@ -40,7 +40,7 @@ enum KeyFinder {
                                 ""));
                         return;
                     }
-                } else if (i < last && command.name().equals("sort") && request.argumentEquals(i, "store")) {
+                } else if (i < last && command.id() == CommandId.SORT && request.argumentEquals(i, "store")) {
                     store = ++i;
                 }
             }

@@ -13,7 +13,9 @@ import dev.clockwise.router.internal.catalog.ScriptPolicy;
 import dev.clockwise.router.internal.connection.Call;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.ReplyAggregation;
 import dev.clockwise.wire.internal.resp.ValueParser;
 import dev.clockwise.wire.resp.Value;
@@ -61,7 +63,8 @@ public final class ClusterBackend extends AbstractBackend {
 
     @Override
     protected void writeToNode(Command command, Node node, Call call) {
-        if (command.spec().aggregation() == ReplyAggregation.INFO || needsOnlyReachableNodes(command.spec())) {
+        if (command.spec().aggregation() == ReplyAggregation.INFO
+                || command.spec().has(CommandTrait.SKIPS_UNREACHABLE_NODES)) {
             super.writeToNode(command, node, call); // does not wait for a failover
         } else {
             command.client()
@@ -72,7 +75,7 @@ public final class ClusterBackend extends AbstractBackend {
 
     @Override
     protected void broadcast(Command command, ReplyJoiner joiner) {
-        if (command.spec().name().equals("info")) {
+        if (command.spec().id() == CommandId.INFO) {
             super.broadcast(
                     command,
                     (spec, plan, replies, client) -> asStandalone(client, joiner.join(spec, plan, replies, client)));

@@ -16,6 +16,7 @@ import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.Limits;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.ReadBuffers;
 import dev.clockwise.wire.internal.resp.Request;
@@ -49,9 +50,6 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
     private static final int NO_SLOT = -1;
 
-    /** Commands for all nodes that client libraries add to pipelines, and that neither read nor write keys. */
-    private static final Set<String> UNORDERED_BROADCASTS = Set.of("script|load", "config|get");
-
     private final ClientContext client;
     private final ClusterRedirects redirects;
     private final ClusterBackend backend;
@@ -78,7 +76,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
     /** Returns whether a command must keep its order with the client's commands for any key. */
     static boolean isOrderedWithAllKeys(CommandSpec spec) {
-        return addressesWholeShard(spec.routingMode()) && !UNORDERED_BROADCASTS.contains(spec.name());
+        return addressesWholeShard(spec.routingMode()) && !spec.has(CommandTrait.UNORDERED_BROADCAST);
     }
 
     private static boolean addressesWholeShard(RoutingMode routingMode) {
@@ -188,7 +186,9 @@ final class ClusterCallTracker implements ClientContext.Attachment {
 
         private boolean mayHavePublished() {
             Script script = command.script();
-            return script == null ? command.spec().name().startsWith("eval") : script.mayPublishBeforeWriting();
+            return script == null
+                    ? command.spec().has(CommandTrait.EVALUATES_SCRIPT)
+                    : script.mayPublishBeforeWriting();
         }
 
         private boolean tryParkBehindWrite() {

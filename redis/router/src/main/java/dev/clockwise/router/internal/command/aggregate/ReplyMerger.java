@@ -53,7 +53,7 @@ public final class ReplyMerger {
             case LARGEST -> reduceIntegers(replies, client, Math::max);
             case FIRST, NONE, ANY, CHANCE, SMALLEST -> firstSuccess(replies);
             case CONCAT -> concatenate(replies, client);
-            case UNION -> union(spec, replies, client);
+            case UNION -> union(replies, client);
             case LARGEST_BY_NAME -> maxByName(replies, client);
             case AGREED -> ConfigCommands.mergeGetReplies(plan, replies, client);
             case INFO -> mergeInfo(replies, client);
@@ -162,14 +162,11 @@ public final class ReplyMerger {
         return array(all, client);
     }
 
-    /** Returns the distinct elements, omitting the router's internal channel from channel lists. */
-    private static ByteBuf union(CommandSpec spec, ByteBuf[] replies, ClientContext client) {
+    /** Returns the distinct channels, except the router's internal one. */
+    private static ByteBuf union(ByteBuf[] replies, ClientContext client) {
         Set<ByteBuffer> seen = new LinkedHashSet<>();
-        if (spec.name().startsWith("pubsub")) {
-            String internalChannel = Notifications.CUTOVER_CHANNEL;
-            seen.add(StandardCharsets.US_ASCII.encode(
-                    "$" + internalChannel.length() + "\r\n" + internalChannel + "\r\n"));
-        }
+        String internalChannel = Notifications.CUTOVER_CHANNEL;
+        seen.add(StandardCharsets.US_ASCII.encode("$" + internalChannel.length() + "\r\n" + internalChannel + "\r\n"));
         List<ByteBuf> all = new ArrayList<>();
         for (ByteBuf reply : replies) {
             for (ByteBuf element : elements(reply)) {

@@ -1,5 +1,7 @@
 package dev.clockwise.router.internal.command.blocking;
 
+import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -12,13 +14,13 @@ final class BlockTimeout {
     private BlockTimeout() {}
 
     /** Returns the timeout in milliseconds, or 0 if there is none or the command's syntax is unknown. */
-    static long millis(String command, byte[][] arguments) {
+    static long millis(CommandSpec command, byte[][] arguments) {
         int index = timeoutIndex(command, arguments);
         return index < 0 ? 0 : (long) Math.max(0, parseNumber(arguments[index]) * (isInSeconds(command) ? 1000 : 1));
     }
 
     /** Returns the arguments with the time already waited subtracted from the timeout. */
-    static byte[][] withRemainingTimeout(String command, byte[][] arguments, long waitedMillis) {
+    static byte[][] withRemainingTimeout(CommandSpec command, byte[][] arguments, long waitedMillis) {
         byte[][] shortened = arguments.clone();
         long millis = millis(command, arguments);
         if (millis > 0) {
@@ -31,17 +33,18 @@ final class BlockTimeout {
         return shortened;
     }
 
-    private static boolean isInSeconds(String command) {
-        return !command.startsWith("xread");
+    private static boolean isInSeconds(CommandSpec command) {
+        return !command.has(CommandTrait.TIMEOUT_IS_BLOCK_OPTION);
     }
 
-    private static int timeoutIndex(String command, byte[][] arguments) {
-        return switch (command) {
-            case "blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax" -> arguments.length - 1;
-            case "blmpop", "bzmpop" -> 1;
-            case "xread", "xreadgroup" -> indexAfterBlockOption(arguments);
-            default -> -1;
-        };
+    private static int timeoutIndex(CommandSpec command, byte[][] arguments) {
+        if (command.has(CommandTrait.TIMEOUT_IS_LAST)) {
+            return arguments.length - 1;
+        }
+        if (command.has(CommandTrait.TIMEOUT_IS_FIRST)) {
+            return 1;
+        }
+        return command.has(CommandTrait.TIMEOUT_IS_BLOCK_OPTION) ? indexAfterBlockOption(arguments) : -1;
     }
 
     private static int indexAfterBlockOption(byte[][] arguments) {

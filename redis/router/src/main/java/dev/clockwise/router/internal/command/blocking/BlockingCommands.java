@@ -17,6 +17,7 @@ import dev.clockwise.router.internal.io.Backoff;
 import dev.clockwise.router.internal.node.Endpoint;
 import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -74,14 +75,14 @@ public final class BlockingCommands {
                 TimeUnit.NANOSECONDS.toMillis(now - command.blockedAtNanos().getAsLong());
         byte[][] sent = waitedMillis == 0
                 ? arguments
-                : BlockTimeout.withRemainingTimeout(command.spec().name(), arguments, waitedMillis);
+                : BlockTimeout.withRemainingTimeout(command.spec(), arguments, waitedMillis);
         ByteBuf frame = waitedMillis == 0
                 ? command.request().frame().retain()
                 : RequestReader.encodeRequest(ByteBufAllocator.DEFAULT, sent).frame();
         BlockedCall call =
                 new BlockedCall(command, arguments, frame, backend, DedicatedConnection.borrow(session, node));
         blockedCalls.put(command.client(), call);
-        if (command.spec().name().equals("xread")) {
+        if (command.spec().id() == CommandId.XREAD) {
             StreamIdResolver.resolve(call.connection, arguments, call.keys);
         }
         backend.sendBlocking(command, call.connection, call);
@@ -203,7 +204,7 @@ public final class BlockingCommands {
 
         @Override
         protected long maxBlockNanos() {
-            long millis = BlockTimeout.millis(command.spec().name(), arguments);
+            long millis = BlockTimeout.millis(command.spec(), arguments);
             return millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
         }
 

@@ -44,13 +44,13 @@ record CommandScope(Kind kind, List<byte[]> names) {
 
     /** Returns the scope of a request with a valid number of arguments. EXEC takes that of the given keys. */
     static CommandScope of(RoutePlanner planner, CommandSpec spec, Request request, List<byte[]> transactionKeys) {
-        return switch (spec.name()) {
-            case "exec" -> transactionKeys.isEmpty() ? ANY_NODE : new CommandScope(Kind.KEYS, transactionKeys);
-            case "info", "script|load" -> ANY_NODE;
-            case "scan", "keys" -> ofListing(PatternScope.of(planner.table().placement(), spec, request));
-            case "subscribe", "ssubscribe" -> ofSubscription(planner.table().placement(), request, false);
-            case "psubscribe" -> ofSubscription(planner.table().placement(), request, true);
-            case "pubsub|numsub", "pubsub|shardnumsub" -> {
+        return switch (spec.id()) {
+            case EXEC -> transactionKeys.isEmpty() ? ANY_NODE : new CommandScope(Kind.KEYS, transactionKeys);
+            case INFO, SCRIPT_LOAD -> ANY_NODE;
+            case SCAN, KEYS -> ofListing(PatternScope.of(planner.table().placement(), spec, request));
+            case SUBSCRIBE, SSUBSCRIBE -> ofSubscription(planner.table().placement(), request, false);
+            case PSUBSCRIBE -> ofSubscription(planner.table().placement(), request, true);
+            case PUBSUB_NUMSUB, PUBSUB_SHARDNUMSUB -> {
                 List<byte[]> channels = SubscriberCounts.channelsOnOneNode(planner.table(), request);
                 yield channels.isEmpty() ? ALL_NODES : new CommandScope(Kind.CHANNELS, channels);
             }

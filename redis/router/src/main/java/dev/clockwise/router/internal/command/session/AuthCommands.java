@@ -4,7 +4,6 @@ import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.error.ErrorPrefix;
 import dev.clockwise.router.internal.error.Reason;
 import dev.clockwise.router.internal.error.RouterError;
-import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.internal.resp.RespWriter;
 import io.netty.buffer.ByteBufUtil;
@@ -30,13 +29,6 @@ public final class AuthCommands {
     public AuthCommands(Authenticator authenticator, Supplier<String> serverVersion) {
         this.serverVersion = serverVersion;
         this.authenticator = authenticator;
-    }
-
-    public static boolean isAllowedBeforeAuth(CommandSpec spec) {
-        return switch (spec.name()) {
-            case "auth", "hello", "quit", "reset" -> true;
-            default -> false;
-        };
     }
 
     void auth(RedisClient client, Command command) {

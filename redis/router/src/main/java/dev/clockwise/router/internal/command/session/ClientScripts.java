@@ -6,6 +6,7 @@ import dev.clockwise.router.internal.script.RouterScripts;
 import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.script.ScriptCache;
 import dev.clockwise.router.internal.script.ScriptStore;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
@@ -34,8 +35,7 @@ public final class ClientScripts {
 
     /** Suspends the client and returns true if a request names a script that another router may just have stored. */
     public boolean tryAwaitStore(CommandSpec spec, Request request) {
-        boolean isExists =
-                spec.routingMode() == RoutingMode.LOCAL && spec.name().equals("script|exists");
+        boolean isExists = spec.routingMode() == RoutingMode.LOCAL && spec.id() == CommandId.SCRIPT_EXISTS;
         if ((!isExists && !spec.callsScriptBySha())
                 || !session.requests().isLoggedIn()
                 || !ScriptStore.isUsedFor(session.loop().table())) {
@@ -78,14 +78,14 @@ public final class ClientScripts {
             return;
         }
         Request request = command.request();
-        switch (command.spec().name()) {
-            case "eval", "eval_ro" -> {
+        switch (command.spec().id()) {
+            case EVAL, EVAL_RO -> {
                 Script held = holder.findByBody(request, 1);
                 attach(command, held != null ? held : add(request, 1, false));
             }
-            case "evalsha", "evalsha_ro" -> attach(command, find(request, 1));
-            case "script|load" -> load(command);
-            case "script|flush" -> {
+            case EVALSHA, EVALSHA_RO -> attach(command, find(request, 1));
+            case SCRIPT_LOAD -> load(command);
+            case SCRIPT_FLUSH -> {
                 session.suspendUntilReplied();
                 command.pending()
                         .delaySuccess(

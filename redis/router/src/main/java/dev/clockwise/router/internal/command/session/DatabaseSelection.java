@@ -7,19 +7,17 @@ import dev.clockwise.router.internal.error.RouterError;
 import dev.clockwise.router.internal.route.Databases;
 import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.router.internal.table.RoutingTable;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.resp.Request;
-import java.util.Set;
 
 /**
  * Applies the outcome of a client's SELECT. Some clients ignore a rejection, and would then read and overwrite another
  * application's keys. Confined to the session's event loop.
  */
 public final class DatabaseSelection {
-    /** The commands that read the selected database without naming a key. */
-    private static final Set<String> KEYLESS_READS = Set.of("scan", "keys", "randomkey", "dbsize");
-
     private final ClientSession session;
     private boolean rejected;
 
@@ -46,7 +44,7 @@ public final class DatabaseSelection {
 
     /** Called for each command that the router rejects. */
     public void onRejected(CommandSpec spec, Request request) {
-        rejected |= spec.name().equals("select")
+        rejected |= spec.id() == CommandId.SELECT
                 && (request.argumentCount() != 2 || Databases.selectsAnother(spec, request, session.database()));
     }
 
@@ -54,8 +52,8 @@ public final class DatabaseSelection {
     public boolean refuses(CommandSpec spec) {
         return rejected
                 && (spec.kind() == CommandKind.KEYLESS
-                        ? KEYLESS_READS.contains(spec.name())
-                        : !spec.name().equals("flushall"));
+                        ? spec.has(CommandTrait.READS_WHOLE_DATABASE)
+                        : spec.id() != CommandId.FLUSHALL);
     }
 
     /** Returns the error for a command that this selection {@link #refuses}. */

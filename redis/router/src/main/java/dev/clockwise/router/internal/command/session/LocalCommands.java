@@ -25,16 +25,16 @@ public final class LocalCommands {
     }
 
     public void serve(RedisClient client, Command command, RoutingTable table) {
-        switch (command.spec().name()) {
-            case "hello" -> authCommands.hello(client, command);
-            case "select" -> {
+        switch (command.spec().id()) {
+            case HELLO -> authCommands.hello(client, command);
+            case SELECT -> {
                 client.selection().select(table, command.request());
                 command.reply("OK");
             }
-            case "auth" -> authCommands.auth(client, command);
-            case "client|setname" -> setName(client, command);
-            case "reset" -> reset(client, command);
-            case "quit" -> {
+            case AUTH -> authCommands.auth(client, command);
+            case CLIENT_SETNAME -> setName(client, command);
+            case RESET -> reset(client, command);
+            case QUIT -> {
                 command.reply("OK");
                 command.session().closeGracefully();
             }
@@ -43,27 +43,27 @@ public final class LocalCommands {
     }
 
     private void writeReply(RedisClient client, CommandSpec spec, Request request, RespWriter out) {
-        switch (spec.name()) {
-            case "ping" -> ping(client, request, out);
-            case "echo" -> out.bulkString(request.argument(1));
-            case "time" -> time(out);
-            case "role" -> out.array(3).bulkString("master").integer(0).array(0);
-            case "script|exists" -> client.scripts().writeExists(request, out);
-            case "acl|whoami" -> out.bulkString(client.user());
-            case "client|id" -> out.integer(client.session().id());
-            case "client|getname" -> {
+        switch (spec.id()) {
+            case PING -> ping(client, request, out);
+            case ECHO -> out.bulkString(request.argument(1));
+            case TIME -> time(out);
+            case ROLE -> out.array(3).bulkString("master").integer(0).array(0);
+            case SCRIPT_EXISTS -> client.scripts().writeExists(request, out);
+            case ACL_WHOAMI -> out.bulkString(client.user());
+            case CLIENT_ID -> out.integer(client.session().id());
+            case CLIENT_GETNAME -> {
                 if (client.name().isEmpty()) {
                     out.nullValue();
                 } else {
                     out.bulkString(client.name());
                 }
             }
-            case "client|setinfo" -> out.simpleString("OK");
+            case CLIENT_SETINFO -> out.simpleString("OK");
             // redis-cli continues only if it receives exactly this error text.
-            case "readonly", "readwrite" ->
+            case READONLY, READWRITE ->
                 throw new RefusedException(ErrorPrefix.ERR.error("This instance has cluster support disabled"));
-            case "client|info" -> out.verbatim(clientListLine(client));
-            case "client|list" -> {
+            case CLIENT_INFO -> out.verbatim(clientListLine(client));
+            case CLIENT_LIST -> {
                 StringBuilder lines = new StringBuilder();
                 clients.all().forEach(other -> lines.append(clientListLine(other)));
                 out.verbatim(lines.toString());
@@ -72,11 +72,6 @@ public final class LocalCommands {
                 throw new RefusedException(ErrorPrefix.ERR.error(
                         Reason.UNSUPPORTED, "command '" + spec.name() + "' is not implemented by the router"));
         }
-    }
-
-    /** Returns whether a command is executed immediately even inside MULTI. */
-    public static boolean bypassesTransaction(CommandSpec spec) {
-        return spec.name().equals("reset") || spec.name().equals("quit");
     }
 
     private static void reset(RedisClient client, Command command) {

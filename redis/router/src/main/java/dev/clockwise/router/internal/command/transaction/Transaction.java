@@ -143,23 +143,23 @@ public final class Transaction {
     public void serve(Command command, Backend backend) {
         CommandSpec spec = command.spec();
         if (open) {
-            switch (spec.name()) {
-                case "multi" ->
+            switch (spec.id()) {
+                case MULTI ->
                     command.pending().completeWithError(ErrorPrefix.ERR.error("MULTI calls can not be nested"));
-                case "watch" ->
+                case WATCH ->
                     command.pending().completeWithError(ErrorPrefix.ERR.error("WATCH inside MULTI is not allowed"));
-                case "exec" -> exec(command, backend);
-                case "discard" -> cancel(command, backend);
+                case EXEC -> exec(command, backend);
+                case DISCARD -> cancel(command, backend);
                 default -> queue(command, backend);
             }
         } else {
-            switch (spec.name()) {
-                case "multi" -> {
+            switch (spec.id()) {
+                case MULTI -> {
                     open = true;
                     command.pending().complete(Unpooled.wrappedBuffer(OK));
                 }
-                case "watch" -> watch(command, backend);
-                case "unwatch" -> cancel(command, backend);
+                case WATCH -> watch(command, backend);
+                case UNWATCH -> cancel(command, backend);
                 default ->
                     command.pending()
                             .completeWithError(

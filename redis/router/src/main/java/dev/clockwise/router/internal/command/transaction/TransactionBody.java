@@ -2,6 +2,7 @@ package dev.clockwise.router.internal.command.transaction;
 
 import dev.clockwise.router.internal.backend.Command;
 import dev.clockwise.router.internal.backend.QueuedCommand;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -33,7 +34,7 @@ final class TransactionBody {
     /** Queues a copy of a command. Returns false if the client was disconnected for lack of memory. */
     boolean tryAdd(Command command, List<byte[]> commandKeys, int targetDatabase) {
         Request request = command.request();
-        if (command.spec().name().equals("publish")) {
+        if (command.spec().id() == CommandId.PUBLISH) {
             channels.set(keys.size(), keys.size() + commandKeys.size());
         }
         addKeys(commandKeys);

@@ -19,15 +19,16 @@ import dev.clockwise.router.internal.replication.Replicator;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.standalone.StandaloneBackend;
+import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.Refusal;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * their replicas. A failed read is retried on another replica. Not thread-safe.
  */
 public final class ReplicatedBackend extends StandaloneBackend {
-
-    /** Single-key reads whose cost is unbounded, because a negative count repeats elements. */
-    private static final Set<String> UNBOUNDED_READS = Set.of("srandmember", "hrandfield", "zrandmember");
 
     private final ReplicaPlanner planner;
     private final Membership membership;
@@ -59,13 +57,13 @@ public final class ReplicatedBackend extends StandaloneBackend {
     @Override
     public @Nullable Refusal refusalOf(CommandSpec spec) {
         // With a rule, TS.ADD also writes a key that its request does not name.
-        if (spec.name().equals("ts.createrule")) {
+        if (spec.id() == CommandId.TS_CREATERULE) {
             return Refusal.of(
                     spec,
                     "neither a compaction rule nor its results would be replicated",
                     "use nodes with Redis replicas instead of the topology's 'replicas'");
         }
-        return spec.name().equals("wait") ? null : super.refusalOf(spec);
+        return spec.id() == CommandId.WAIT ? null : super.refusalOf(spec);
     }
 
     @Override
@@ -82,7 +80,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
                         .isEmpty()) {
             planner.requireNotIsolated();
         }
-        if (command.spec().name().equals("wait") && command.routingMode() != RoutingMode.TRANSACTION) {
+        if (command.spec().id() == CommandId.WAIT && command.routingMode() != RoutingMode.TRANSACTION) {
             AckTracker.of(command.client()).serveWait(command);
             command.request().release();
             return true;
@@ -331,6 +329,6 @@ public final class ReplicatedBackend extends StandaloneBackend {
                 && !planner.requiresReplication(spec)
                 && (command.routingMode() == RoutingMode.SPLIT
                         || (command.routingMode() == RoutingMode.KEYED && spec.singleKeyIndex() > 0))
-                && !UNBOUNDED_READS.contains(spec.name());
+                && !spec.has(CommandTrait.UNBOUNDED_READ);
     }
 }

@@ -9,6 +9,7 @@ import dev.clockwise.router.internal.replication.Replicator;
 import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
+import dev.clockwise.wire.internal.command.CommandTrait;
 import dev.clockwise.wire.internal.command.RoutingMode;
 import dev.clockwise.wire.internal.resp.Request;
 import java.util.Arrays;
@@ -49,20 +50,14 @@ final class WriteLimits {
     private static List<byte[]> growingKeys(CommandSpec spec, List<byte[]> keys) {
         boolean targetIsSource =
                 keys.size() > 1 && keys.stream().skip(1).anyMatch(key -> Arrays.equals(key, keys.get(0)));
-        return switch (spec.name()) {
-            case "lmove", "blmove", "rpoplpush", "brpoplpush" -> targetIsSource ? List.of() : keys.subList(1, 2);
-            case "sunionstore", "zunionstore" -> targetIsSource ? keys.subList(0, 1) : List.of();
-            case "pfmerge" -> keys.subList(0, 1);
-            case "getset",
-                    "restore",
-                    "copy",
-                    "bitop",
-                    "sort",
-                    "georadius",
-                    "georadiusbymember",
-                    "xgroup|create",
-                    "xgroup|createconsumer" -> List.of();
-            default -> spec.kind() == CommandKind.OVERWRITE || spec.name().endsWith("store") ? List.of() : keys;
+        if (spec.has(CommandTrait.MOVES_LIST_ELEMENT)) {
+            return targetIsSource ? List.of() : keys.subList(1, 2);
+        }
+        return switch (spec.id()) {
+            case SUNIONSTORE, ZUNIONSTORE -> targetIsSource ? keys.subList(0, 1) : List.of();
+            case PFMERGE -> keys.subList(0, 1);
+            default ->
+                spec.kind() == CommandKind.OVERWRITE || spec.has(CommandTrait.ADDS_NO_ELEMENTS) ? List.of() : keys;
         };
     }
 }
