@@ -112,10 +112,13 @@ public final class RingPoints {
         for (long word : words) {
             usedBits |= word;
         }
-        int zeros = Long.numberOfLeadingZeros(usedBits);
+        int unusedHighBits = Long.numberOfLeadingZeros(usedBits);
+        // A sort key has the first SORTED_BITS of the position in its upper half, and the point's index in its lower.
         long[] keys = new long[words.length];
         for (int i = 0; i < keys.length; i++) {
-            keys[i] = (words[i] << zeros >>> (Long.SIZE - SORTED_BITS) << Integer.SIZE) | i;
+            long leftAligned = words[i] << unusedHighBits;
+            long sortedBits = leftAligned >>> (Long.SIZE - SORTED_BITS);
+            keys[i] = (sortedBits << Integer.SIZE) | i;
         }
         long[] scratch = new long[keys.length];
         sortByDigit(keys, scratch, Integer.SIZE);

@@ -130,10 +130,7 @@ final class BigKeyPauses {
                 publisher.pauseLimit().extendDefault(waiter.elapsedSince(lastProgress));
                 bytes = copier.progress().bytes();
                 lastProgress = waiter.nanoTime();
-                if (waiter.elapsedSince(start)
-                                .dividedBy(2)
-                                .compareTo(BigKey.totalCopyTime(keys).plus(PROGRESS_INTERVAL))
-                        > 0) {
+                if (isFarSlowerThanEstimated(keys, waiter.elapsedSince(start))) {
                     job.stats()
                             .reportNotice(
                                     "copying the big key " + BigKey.names(keys)
@@ -142,6 +139,12 @@ final class BigKeyPauses {
             }
         }
         waiter.await(copy);
+    }
+
+    /** Allows twice the estimate, after adding the delay with which progress is noticed. */
+    private static boolean isFarSlowerThanEstimated(List<BigKey> keys, Duration elapsed) {
+        Duration expected = BigKey.totalCopyTime(keys).plus(PROGRESS_INTERVAL);
+        return elapsed.compareTo(expected.multipliedBy(2)) > 0;
     }
 
     /** Announces the hashes that the hold must copy, and returns the time to allow for them. */

@@ -169,7 +169,21 @@ class DrainedSourceTest {
                         .collect(Collectors.joining(" ", "CLUSTER ADDSLOTS ", "")));
     }
 
-    private final class Drain implements MoverClock {
+    /** The system clock, which also reports each wait of the mover. */
+    private record NotifyingClock(Runnable beforeSleep) implements MoverClock {
+        @Override
+        public long nanoTime() {
+            return SYSTEM.nanoTime();
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+            beforeSleep.run();
+            SYSTEM.sleep(duration);
+        }
+    }
+
+    private final class Drain {
         final LocalRedis source;
         final LocalRedis target;
         final LocalRedis observer;
@@ -214,8 +228,9 @@ class DrainedSourceTest {
         }
 
         void move(List<String> joiners, List<String> leavers) {
+            MoverClock clock = new NotifyingClock(this::onMoverWaits);
             ClusterMover.Result result = ClusterClient.withCluster(
-                    "cluster://" + server(target), UnaryOperator.identity(), this, cluster -> {
+                    "cluster://" + server(target), UnaryOperator.identity(), clock, cluster -> {
                         List<String> owners = new ArrayList<>(Collections.nCopies(ClusterView.SLOTS, server(observer)));
                         Collections.fill(owners.subList(0, SLOT + 1), server(target));
                         List<String> before = new ArrayList<>(owners);
@@ -244,27 +259,26 @@ class DrainedSourceTest {
             return view(observer).findMember(claim.id()).orElseThrow().slots().equals(claim.slots());
         }
 
-        @Override
-        public long nanoTime() {
-            return SYSTEM.nanoTime();
-        }
-
-        @Override
-        public void sleep(Duration duration) {
+        /** Checks the state in which the mover has chosen to wait, and then lets the observer catch up. */
+        private void onMoverWaits() {
             if (stalled && !observerKnowsTargetSlots()) {
                 sourceSlotsAtWaits.add(view(source).self().slotCount());
                 assertObserverServes();
-                try {
-                    for (FaultProxy proxy : busProxies.values()) {
-                        proxy.setFault(NetworkFault.NONE);
-                    }
-                    await().until(this::observerKnowsTargetSlots);
-                    stallBus();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+                deliverStalledMessages();
             }
-            SYSTEM.sleep(duration);
+        }
+
+        /** Opens the bus only until the observer knows the target's slots, so that it misses the next change again. */
+        private void deliverStalledMessages() {
+            try {
+                for (FaultProxy proxy : busProxies.values()) {
+                    proxy.setFault(NetworkFault.NONE);
+                }
+                await().until(this::observerKnowsTargetSlots);
+                stallBus();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 }

@@ -65,7 +65,9 @@ public final class ScriptSender {
         boolean mayCache = isFrequent && (loaded == null || !loaded.isServerFull());
         UnaryOperator<ByteBuf> toEval = frame -> toEval(guard, command, spec, script, frame, mayCache);
         send(command, connection, new WrappedAttempt(guard, command, script, call, toEval, null), true);
-        if (isFrequent && !isCurrent && connection.loadedScripts() == loaded) {
+        // If the channel has changed while sending, isCurrent describes the previous one.
+        boolean isSameChannel = connection.loadedScripts() == loaded;
+        if (isFrequent && !isCurrent && isSameChannel) {
             // After the call, which may have to follow ASKING directly.
             CompletableFuture<?> unused = loadCopy(script, connection);
         }

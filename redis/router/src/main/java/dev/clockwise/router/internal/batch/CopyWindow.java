@@ -46,11 +46,19 @@ public final class CopyWindow {
         inFlight++;
         return batch.thenApply(bytes -> {
             congested = clock.getAsLong() - startNanos > LATE_NANOS;
-            // An unused limit decays, because the next batches may be much larger.
-            limit = congested ? limit / 2 : Math.min(limit + 1, 2 * Math.min(inFlight + 1, BatchScheduler.MAX_WINDOW));
+            limit = congested ? limit / 2 : Math.min(limit + 1, limitJustifiedByUse());
             inFlight--;
             expectedBytes = Math.max(bytes, expectedBytes * 3 / 4);
             return bytes;
         });
+    }
+
+    /**
+     * Returns twice the window that the source is using, counting its next batch. A higher limit is untested, and the
+     * next batches may be much larger.
+     */
+    private int limitJustifiedByUse() {
+        int used = Math.min(inFlight + 1, BatchScheduler.MAX_WINDOW);
+        return 2 * used;
     }
 }

@@ -5,13 +5,14 @@ import dev.clockwise.topology.internal.document.ShardingFormat;
 import java.util.List;
 
 /**
- * What to do about an error.
+ * What to do about an error. Its text has two parts, either of which may be empty: the command that unshards some
+ * prefixes, and other advice. The prefixes are data, because status reports replace them with those still sharded.
  *
  * @param separator the punctuation between the problem and the remedy
  * @param prefixesToUnshard the shard prefixes that separate the command's keys
- * @param advice the whole remedy, or the rest of its sentence if there are prefixes
+ * @param otherAdvice appended as it is, so after prefixes it starts with punctuation, as in ", or use one tag"
  */
-public record Remedy(String separator, List<ShardPrefix> prefixesToUnshard, String advice) {
+public record Remedy(String separator, List<ShardPrefix> prefixesToUnshard, String otherAdvice) {
     static final Remedy NONE = new Remedy("", List.of(), "");
 
     /** Returns a remedy that follows a colon, for a problem that has no colon of its own. */
@@ -20,12 +21,16 @@ public record Remedy(String separator, List<ShardPrefix> prefixesToUnshard, Stri
     }
 
     public Remedy withPrefixesToUnshard(List<ShardPrefix> prefixes) {
-        return new Remedy(separator, prefixes, advice);
+        return new Remedy(separator, prefixes, otherAdvice);
     }
 
     public String text() {
+        return unshardAdvice() + otherAdvice;
+    }
+
+    private String unshardAdvice() {
         return prefixesToUnshard.isEmpty()
-                ? advice
-                : "keep them together with clockwise move " + ShardingFormat.unshardOptions(prefixesToUnshard) + advice;
+                ? ""
+                : "keep them together with clockwise move " + ShardingFormat.unshardOptions(prefixesToUnshard);
     }
 }

@@ -51,10 +51,11 @@ public final class ReadLease {
             return Set.of();
         }
         // A write under a newer version reaches one of the key's in-sync servers, so a key stays safe if all of these
-        // confirm. The exception is a cache, which gives up a key's in-sync copies if they are unreachable.
+        // confirm. A cache gives up a key's in-sync copies if they are unreachable, so there a write may reach none.
+        Predicate<Holder> rulesOutNewerWrites = isCache ? holder -> false : confirmed;
         return holders.stream()
                 .filter(Holder::isInSync)
-                .filter(holder -> isCache || !confirmed.test(holder))
+                .filter(Predicate.not(rulesOutNewerWrites))
                 .map(Holder::server)
                 .collect(Collectors.toUnmodifiableSet());
     }

@@ -75,9 +75,10 @@ class CommandNamesTest {
                         .filter(name ->
                                 !name.contains("*") && CommandTable.redis7().find(name) == null))
                 .as("the commands of modules and of later Redis versions")
-                .containsExactlyInAnyOrder(("client|setinfo client|capa client|maint_notifications json.mget json.mset ts.madd hgetdel"
-                                + " hgetex hsetex hexpire hpexpire hexpireat hpexpireat hpersist")
-                        .split(" ", -1));
+                .containsExactlyInAnyOrder(
+                        ("client|setinfo client|capa client|maint_notifications json.mget json.mset ts.madd hgetdel"
+                                        + " hgetex hsetex hexpire hpexpire hexpireat hpexpireat hpersist")
+                                .split(" ", -1));
     }
 
     @Test
