@@ -87,7 +87,7 @@ class BadInputTest {
                     check --nodes a,b --load a=1,b=0    | clockwise check: --load of node "b" must be a number above 0 with at most 30 digits (was 0)
                     check --nodes a,b --load a=1,b=-2   | clockwise check: --load of node "b" must be a number above 0 with at most 30 digits (was -2)
                     check --nodes a --load a=1e999999999 | clockwise check: --load of node "a" must be a number above 0 with at most 30 digits (was 1e999999999)
-                    check --nodes a --load a=x          | clockwise check: --load of node "a" must be a number above 0 (was "x")
+                    check --nodes a --load a=x          | clockwise check: --load of node "a" must be a number above 0 (was "x"): write it as 145, 1.5 or 145GB
                     check --nodes a --load a            | clockwise check: --load must be ID=VALUE,… (was "a")
                     check --nodes a --load a=1,c=1      | clockwise check: --load: node "c" is not in the topology
                     check --nodes a,b=0 --load a=1,b=1  | clockwise check: --load lists node "b", which is drained (weight 0): omit it

@@ -85,6 +85,23 @@ class CheckCommandTest {
     }
 
     @Test
+    void loadMayBeGivenAsSizes() {
+        CommandRun sizes = CommandRun.of("check", "--nodes", "a,b", "--load", "a=1.5GB,b=512 MiB", "--json");
+        CommandRun numbers = CommandRun.of("check", "--nodes", "a,b", "--load", "a=3,b=1", "--json");
+
+        assertThat(sizes.json().at("/load/maxOverMean").asDouble()).isGreaterThan(1.2);
+        assertThat(sizes.json().get("load")).isEqualTo(numbers.json().get("load"));
+    }
+
+    @Test
+    void loadWithAUnitForOnlySomeNodesIsRefused() {
+        CommandRun run = CommandRun.of("check", "--nodes", "a,b", "--load", "a=145GB,b=150");
+
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("--load has a unit for some nodes, but not for \"b\"");
+    }
+
+    @Test
     void acceptedFindingsAreShownAndNotCounted() {
         String[] command = {
             "check",

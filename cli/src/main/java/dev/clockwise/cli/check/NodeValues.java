@@ -6,12 +6,16 @@ import dev.clockwise.cli.options.NodeLists;
 import dev.clockwise.cli.options.TopologyOptions;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Sizes;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** Parses options of the form {@code ID=VALUE,…} that assign a positive number to nodes. */
+/** Parses options of the form {@code ID=VALUE,…} that assign a positive number or a size to nodes. */
 final class NodeValues {
 
     /** Maximum number of digits in a value. Expanding a value such as 1e999999999 would exhaust memory. */
@@ -22,13 +26,30 @@ final class NodeValues {
     /** Returns the values by node id, in the order given. Each id must refer to an active node and appear only once. */
     static Map<String, BigDecimal> parse(String option, List<String> lists, Topology topology) {
         Map<String, BigDecimal> values = new LinkedHashMap<>();
+        List<String> withoutUnit = new ArrayList<>();
         for (NodeLists.Setting setting : NodeLists.parseSettings(option, "ID=VALUE,…", lists, topology)) {
             String id = requireActive(option, setting.id(), topology).id();
-            if (values.put(id, parseValue(option, id, setting.value())) != null) {
+            Optional<BigDecimal> size =
+                    Sizes.parse(setting.value(), 1, Long.MAX_VALUE).map(NodeValues::inGibibytes);
+            if (size.isEmpty()) {
+                withoutUnit.add(Formatting.quoted(id));
+            }
+            if (values.put(id, size.orElseGet(() -> parseValue(option, id, setting.value()))) != null) {
                 throw new CliException(option + " lists node \"" + id + "\" twice");
             }
         }
+        if (!withoutUnit.isEmpty() && withoutUnit.size() < values.size()) {
+            throw new CliException(option + " has a unit for some nodes, but not for " + Formatting.list(withoutUnit, 3)
+                    + ": give a unit for all nodes, or for none");
+        }
         return values;
+    }
+
+    /** Only ratios matter, so this unit just keeps the numbers in suggested commands short. */
+    private static BigDecimal inGibibytes(long bytes) {
+        return new BigDecimal(bytes)
+                .divide(new BigDecimal(1 << 30), MathContext.DECIMAL32)
+                .stripTrailingZeros();
     }
 
     private static Node requireActive(String option, String id, Topology topology) {
@@ -45,7 +66,7 @@ final class NodeValues {
         try {
             value = new BigDecimal(text);
         } catch (NumberFormatException e) {
-            throw new CliException(requirement + " (was \"" + text + "\")", e);
+            throw new CliException(requirement + " (was \"" + text + "\"): write it as 145, 1.5 or 145GB", e);
         }
         boolean withinLimits = Math.abs((long) value.precision() - value.scale()) <= MAX_DIGITS
                 && Math.abs((long) value.scale()) <= MAX_DIGITS;

@@ -1,30 +1,25 @@
 package dev.clockwise.cli.files;
 
 import dev.clockwise.cli.terminal.CliException;
-import dev.clockwise.topology.internal.file.DurableRename;
-import dev.clockwise.topology.internal.file.FilePermissions;
+import dev.clockwise.topology.internal.file.AtomicFile;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a file atomically, by writing a temporary file in the same directory and renaming it on commit. Preserves the
- * permissions of an existing file. Not thread-safe.
+ * An output file of a command. It is written as an {@link AtomicFile}, unless it is a special file such as a pipe or
+ * {@code /dev/stdout}. Methods throw {@link CliException}. Not thread-safe.
  */
 public final class AtomicOutputFile implements AutoCloseable {
 
     private final Path target;
-    private final Path resolvedTarget;
-    private final Path tempFile;
+    private final @Nullable AtomicFile file;
     private final OutputStream out;
 
     /**
@@ -35,41 +30,22 @@ public final class AtomicOutputFile implements AutoCloseable {
     public AtomicOutputFile(Path target, boolean secret) {
         this.target = target;
         try {
-            Path resolvedTarget = Files.isRegularFile(target) ? target.toRealPath() : target.toAbsolutePath();
-            if (Files.isDirectory(resolvedTarget)) {
+            if (Files.isDirectory(target)) {
                 throw new IOException("it is a directory");
+            } else if (Files.isRegularFile(target)) {
+                file = new AtomicFile(target.toRealPath(), true);
+            } else {
+                file = Files.exists(target) ? null : new AtomicFile(target, secret);
             }
-            // Special files, such as pipes and /dev/stdout, are written directly.
-            boolean atomic = Files.isRegularFile(resolvedTarget) || !Files.exists(resolvedTarget);
-            this.resolvedTarget = resolvedTarget;
-            this.tempFile = atomic
-                    ? resolvedTarget.resolveSibling("." + resolvedTarget.getFileName() + "."
-                            + ProcessHandle.current().pid())
-                    : resolvedTarget;
-            this.out = new BufferedOutputStream(
-                    atomic
-                            ? create(tempFile, secret || Files.exists(resolvedTarget))
-                            : Files.newOutputStream(resolvedTarget),
-                    1 << 16);
+            out = file == null ? new BufferedOutputStream(Files.newOutputStream(target), 1 << 16) : file.out();
         } catch (IOException e) {
             throw writeError(e);
         }
     }
 
-    private static OutputStream create(Path tempFile, boolean ownerOnly) throws IOException {
-        Files.deleteIfExists(tempFile); // may be left over from a killed process
-        if (ownerOnly && tempFile.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(
-                    tempFile, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        } else {
-            Files.createFile(tempFile);
-        }
-        return Files.newOutputStream(tempFile, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-    }
-
     /** Returns whether the target is a special file, such as a pipe or the terminal. */
     public boolean isSpecialFile() {
-        return tempFile.equals(resolvedTarget);
+        return file == null;
     }
 
     /** Writes text in UTF-8. */
@@ -85,16 +61,13 @@ public final class AtomicOutputFile implements AutoCloseable {
         }
     }
 
-    /** Syncs the content to the disk, and renames the temporary file to the target. */
+    /** Replaces the target with the content. */
     public void commit() {
         try {
-            out.close();
-            if (!tempFile.equals(resolvedTarget)) {
-                if (Files.exists(resolvedTarget)) {
-                    FilePermissions.copy(resolvedTarget, tempFile);
-                }
-                DurableRename.move(
-                        tempFile, resolvedTarget, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+            if (file == null) {
+                out.flush();
+            } else {
+                file.commit();
             }
         } catch (IOException e) {
             throw writeError(e);
@@ -105,9 +78,10 @@ public final class AtomicOutputFile implements AutoCloseable {
     @Override
     public void close() {
         try {
-            out.close();
-            if (!tempFile.equals(resolvedTarget)) {
-                Files.deleteIfExists(tempFile);
+            if (file == null) {
+                out.close();
+            } else {
+                file.close();
             }
         } catch (IOException e) {
             throw writeError(e);

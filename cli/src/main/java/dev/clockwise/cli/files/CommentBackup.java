@@ -2,10 +2,10 @@ package dev.clockwise.cli.files;
 
 import dev.clockwise.topology.internal.document.DocumentFile;
 import dev.clockwise.topology.internal.document.DocumentText;
-import dev.clockwise.topology.internal.file.DurableRename;
+import dev.clockwise.topology.internal.file.AtomicFile;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +29,10 @@ public final class CommentBackup {
             return null;
         }
         String name = file.getFileName() + ".version-" + version;
-        Path backup = Files.write(Files.createTempFile(file.resolveSibling("."), name + "-", ""), text);
-        try {
-            DurableRename.move(backup, file.resolveSibling(name));
-            return file.resolveSibling(name);
-        } catch (FileAlreadyExistsException e) {
-            return backup;
-        }
+        Path backup = Files.exists(file.resolveSibling(name), LinkOption.NOFOLLOW_LINKS)
+                ? Files.createTempFile(file.resolveSibling("."), name + "-", "")
+                : file.resolveSibling(name);
+        AtomicFile.write(backup, text, true);
+        return backup;
     }
 }

@@ -19,6 +19,7 @@ import dev.clockwise.mover.preflight.PreflightFinding;
 import dev.clockwise.router.internal.cluster.ClusterAddress;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.json.Json;
+import dev.clockwise.topology.internal.text.Durations;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.Locale;
@@ -164,7 +165,7 @@ final class ClusterMoveOutput implements ClusterMover.Listener {
 
     private void printSummary(ClusterMover.Result result, boolean reversible) {
         String moved = "Moved " + Formatting.plural(result.slots(), "slot") + " and "
-                + Formatting.plural(result.keys(), "key") + " in " + MoveText.formatDuration(result.duration()) + ".";
+                + Formatting.plural(result.keys(), "key") + " in " + Durations.describe(result.duration()) + ".";
         if (result.problem() != null) {
             terminal.printErr("clockwise move: " + result.problem()
                     + "; slots already moved stay moved, and one may be partly migrated: fix the cause and"

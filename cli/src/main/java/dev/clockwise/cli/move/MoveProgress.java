@@ -6,6 +6,7 @@ import dev.clockwise.mover.copy.CopyProgress;
 import dev.clockwise.mover.move.MoveListener;
 import dev.clockwise.mover.move.Step;
 import dev.clockwise.mover.value.BigKey;
+import dev.clockwise.topology.internal.text.Durations;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Duration;
 import java.util.Collections;
@@ -87,7 +88,9 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
     public void onCopyProgress(CopyProgress copied) {
         boolean warmedUp = terminal.clock().getAsLong() - stepStartNanos >= WARMUP_NANOS;
         String suffix = ", " + Formatting.bytes(copied.bytes())
-                + (warmedUp ? ", " + MoveText.formatRange(copied.minRemaining(), copied.maxRemaining()) + " left" : "");
+                + (warmedUp
+                        ? ", " + Durations.describeRange(copied.minRemaining(), copied.maxRemaining()) + " left"
+                        : "");
         copiedKeys = copied.keys();
         if (replicated) {
             updateStatus(Formatting.plural(copied.keys(), "key") + suffix);
@@ -115,7 +118,7 @@ public final class MoveProgress implements MoveListener, AutoCloseable {
             longestReportedCopyTime = Collections.max(List.of(longestReportedCopyTime, time));
             onNotice("found big key " + bigKey.label() + " (" + bigKey.type() + ", " + Formatting.bytes(bigKey.bytes())
                     + "), which the preflight check missed: if it keeps changing, writes to it may pause for about "
-                    + MoveText.formatDuration(time));
+                    + Durations.describe(time));
         }
     }
 

@@ -23,6 +23,7 @@ import dev.clockwise.mover.value.BigKey;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.internal.text.Durations;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Duration;
 import java.util.Comparator;
@@ -113,7 +114,7 @@ final class MoveText {
                     Styled.bold("To copy: " + Formatting.plural(preflight.keys(), "key")),
                     preflight.exact() ? " (counted)" : " (estimated)",
                     ", about " + Formatting.bytes(preflight.bytes()) + " of memory. Expect "
-                            + formatRange(minDuration, maxDuration) + ".");
+                            + Durations.describeRange(minDuration, maxDuration) + ".");
             Preflight.Gain unsharded = preflight.unsharded();
             if (unsharded != null) {
                 terminal.println("Unsharded afterwards: " + Formatting.plural(unsharded.keys(), "key") + ", about "
@@ -187,7 +188,7 @@ final class MoveText {
                             bigKey.type() + (bigKey.whole() ? ", copied whole" : ""),
                             bigKey.elements() == 0 ? "-" : Formatting.count(bigKey.elements()),
                             Formatting.bytes(bigKey.bytes()),
-                            formatDuration(bigKey.copyTime())));
+                            Durations.describe(bigKey.copyTime())));
             table.addNote(omittedRowsNote(bigKeys))
                     .addNote(
                             "Writes to a big key are paused only if it keeps changing, and normally not for hashes, sets and sorted sets; reads continue."
@@ -243,11 +244,11 @@ final class MoveText {
             boolean replicated = copies > 1 || before.storedReplicas() > 1;
             terminal.println(
                     Styled.bold((replicated ? "Copied " : "Moved ") + Formatting.plural(outcome.keys(), "key") + " in "
-                            + formatDuration(outcome.duration()) + "."),
-                    " Requests for them were paused for " + formatDuration(outcome.hold()) + ".",
+                            + Durations.describe(outcome.duration()) + "."),
+                    " Requests for them were paused for " + Durations.describe(outcome.hold()) + ".",
                     outcome.pause().isZero()
                             ? ""
-                            : " Writes to big keys were paused for " + formatDuration(outcome.pause()) + ".");
+                            : " Writes to big keys were paused for " + Durations.describe(outcome.pause()) + ".");
             terminal.println("Sent " + Formatting.bytes(outcome.bytes())
                     + (replicated ? "" : ", compared " + Formatting.plural(outcome.compared(), "value")) + ", deleted "
                     + Formatting.plural(outcome.removed(), "leftover key") + ".");
@@ -310,26 +311,5 @@ final class MoveText {
                             + MoveCommandLine.of(location, credentials, remedy));
             }
         }
-    }
-
-    /** Formats a duration, such as {@code 12 ms}, {@code 2.5 s} or {@code 4 min}. */
-    static String formatDuration(Duration duration) {
-        long millis = duration.plusNanos(999_999).toMillis();
-        return millis < 1000
-                ? millis + " ms"
-                : millis < 120_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : formatRounded(duration);
-    }
-
-    /** Formats a range of durations, such as {@code 3 s to 12 s}. */
-    static String formatRange(Duration minDuration, Duration maxDuration) {
-        return formatRounded(minDuration).equals(formatRounded(maxDuration))
-                ? "about " + formatRounded(maxDuration)
-                : formatRounded(minDuration) + " to " + formatRounded(maxDuration);
-    }
-
-    private static String formatRounded(Duration duration) {
-        return duration.toMinutes() < 2
-                ? (duration.toSeconds() + 1) + " s"
-                : Formatting.count(duration.plusSeconds(30).toMinutes()) + " min";
     }
 }

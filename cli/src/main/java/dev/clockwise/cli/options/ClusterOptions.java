@@ -2,12 +2,11 @@ package dev.clockwise.cli.options;
 
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.topology.internal.text.Formatting;
-import java.util.regex.Pattern;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Option validation shared by the subcommands that accept a Redis Cluster ({@code cluster://}) topology. */
 public final class ClusterOptions {
-    private static final Pattern HOST_AND_PORT = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+]):[1-9][0-9]{0,4}");
 
     private ClusterOptions() {}
 
@@ -37,14 +36,14 @@ public final class ClusterOptions {
         reject(command, "routers use only database 0 of a cluster: omit it", "--databases");
     }
 
-    /** Validates that an option value has the form HOST:PORT, and returns it. */
+    /** Validates that an option value has the form HOST:PORT, and returns it in the form of a cluster node's id. */
     public static String requireHostAndPort(String option, String text) {
-        if (!HOST_AND_PORT.matcher(text).matches()
-                || Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)) > 65_535) {
+        try {
+            return HostAndPort.parse(text, HostAndPort.PORT_REQUIRED).toString();
+        } catch (IllegalArgumentException mayContainSecret) {
             throw new CliException(option + " must specify a cluster node as HOST:PORT (was "
                     + Formatting.quoted(text.replaceFirst("(?s).*@", "…@"))
                     + "): credentials and TLS settings come from -t; nothing was changed");
         }
-        return text;
     }
 }

@@ -27,7 +27,7 @@ final class PlanPage {
         this.report = report;
     }
 
-    private record Data(
+    private record PageJson(
             MovementDiagram.Frame frame,
             List<String> changes,
             String keyNoun,
@@ -35,7 +35,7 @@ final class PlanPage {
             List<Record> tables) {}
 
     String html(Movement movement) {
-        return PageFiles.planHtml(Json.toText(new Data(
+        return PageFiles.planHtml(Json.toText(new PageJson(
                 new MovementDiagram(movement, MAX_ARCS).frame(),
                 report.changes().descriptions(),
                 report.unsharded().keyNoun(),

@@ -20,6 +20,7 @@ import dev.clockwise.server.document.ClusterSettings;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.topology.internal.secret.Reloadable;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -131,11 +132,10 @@ final class ServerDocumentRunner {
     }
 
     private void printListener(RouterServer.RunningCluster served) {
-        String host = served.listener().address().getAddress().getHostAddress();
+
         Topology topology = served.listener().fleet().table().topology();
         terminal.println("serving cluster " + served.settings().name() + " on "
-                + (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
-                + served.listener().address().getPort() + ": "
+                + HostAndPort.of(served.listener().address()) + ": "
                 + Formatting.plural(topology.nodes().size(), "node") + ", "
                 + UpCommand.placementName(served.source())
                 + UpCommand.replicasSuffix(served.source().current()) + ", version "

@@ -65,11 +65,12 @@ class AtomicOutputFileTest {
     void temporaryFileIsPrivateWhenReplacingPrivateFile() throws IOException {
         Path target = Files.writeString(folder.resolve("page.html"), "old");
         Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
-        Path staleTemporaryFile = Files.writeString(
-                folder.resolve(".page.html." + ProcessHandle.current().pid()), "of a process that was killed");
+
         try (AtomicOutputFile file = new AtomicOutputFile(target, false)) {
             file.write("new");
-            assertThat(modes(staleTemporaryFile)).containsValue("rw-------");
+            assertThat(modes().values())
+                    .as("the temporary file and the target")
+                    .containsExactly("rw-------", "rw-r-----");
             file.commit();
         }
         assertThat(modes()).isEqualTo(Map.of("page.html", "rw-r-----"));

@@ -5,6 +5,7 @@ import dev.clockwise.topology.internal.document.Place;
 import dev.clockwise.topology.internal.document.Value;
 import dev.clockwise.topology.internal.document.Value.Mapping;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -191,7 +192,6 @@ final class EnvoyEndpoints {
             throw location.error(
                     "an endpoint must have either a socket_address with address and port_value, or a pipe");
         }
-        long number = port.integer("port_value", 0, 65_535);
-        return (host.text().contains(":") ? "[" + host.text() + "]" : host.text()) + ":" + number;
+        return new HostAndPort(host.text(), (int) port.integer("port_value", 0, 65_535)).toString();
     }
 }

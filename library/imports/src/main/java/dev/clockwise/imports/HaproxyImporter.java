@@ -3,6 +3,7 @@ package dev.clockwise.imports;
 import dev.clockwise.Node;
 import dev.clockwise.imports.HaproxySettings.ServerOptions;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

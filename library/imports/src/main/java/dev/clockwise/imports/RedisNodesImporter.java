@@ -1,6 +1,7 @@
 package dev.clockwise.imports;
 
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;

@@ -5,6 +5,7 @@ import dev.clockwise.hash.HashTag;
 import dev.clockwise.topology.internal.document.Value;
 import dev.clockwise.topology.internal.document.Value.Mapping;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.clockwise.server;
 
-import io.netty.util.NetUtil;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ public final class BindFailure {
 
     /** Returns the address as host:port, with IPv6 hosts in brackets. */
     public String hostAndPort() {
-        return NetUtil.toSocketAddressString(address.getHostString(), address.getPort());
+        return new HostAndPort(address.getHostString(), address.getPort()).toString();
     }
 
     /** Returns advice on how to fix the failure. */

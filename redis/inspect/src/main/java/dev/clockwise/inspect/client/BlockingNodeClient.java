@@ -3,11 +3,11 @@ package dev.clockwise.inspect.client;
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import dev.clockwise.wire.internal.reply.ClientEntry;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.internal.reply.ScanCursor;
 import dev.clockwise.wire.resp.Value;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class BlockingNodeClient implements AutoCloseable {
     public static BlockingNodeClient open(InetSocketAddress address, Duration timeout) {
         NodeOptions options =
                 NodeOptions.of("client").withConnectTimeout(timeout).withReplyTimeout(timeout);
-        Node node = Node.of(NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort()));
+        Node node = Node.of(HostAndPort.of(address).toString());
         NodeClientFactory factory = NodeClientFactory.unnamed("clockwise-client", options);
         BlockingNodeClient client = new BlockingNodeClient(factory, node, Long.MAX_VALUE);
         client.afterClose = factory::close;

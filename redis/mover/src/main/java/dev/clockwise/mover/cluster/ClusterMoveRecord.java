@@ -3,11 +3,11 @@ package dev.clockwise.mover.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.router.internal.cluster.ClusterAddress;
-import dev.clockwise.topology.internal.file.DurableRename;
+import dev.clockwise.topology.internal.file.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +60,6 @@ record ClusterMoveRecord(SlotGoal goal, boolean done) {
         lines.addAll(goal.toLines());
         lines.add(done ? DONE : BEGUN);
         Files.createDirectories(file.toAbsolutePath().getParent());
-        DurableRename.move(Files.write(Path.of(file + ".new"), lines), file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.write(file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8), false);
     }
 }

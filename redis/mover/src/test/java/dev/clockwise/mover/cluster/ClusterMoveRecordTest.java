@@ -26,8 +26,10 @@ class ClusterMoveRecordTest {
     @Test
     @Tag("long")
     void recordIsSyncedBeforeItsRenameAndItsDirectoryAfterward(@TempDir Path folder) throws IOException {
-        assertThat(SyncedFiles.during(folder, () -> roundTrip(folder, "--reverse")))
-                .containsExactly(folder.resolve("cluster.move.new"), folder);
+        List<Path> synced = SyncedFiles.during(folder, () -> roundTrip(folder, "--reverse"));
+
+        assertThat(synced).hasSize(2).endsWith(folder);
+        assertThat(synced.get(0)).as("the temporary file").doesNotExist();
     }
 
     private static SlotGoal roundTrip(Path folder, String request) throws IOException {

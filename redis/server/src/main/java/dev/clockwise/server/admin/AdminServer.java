@@ -18,6 +18,7 @@ import dev.clockwise.server.front.TlsFiles;
 import dev.clockwise.server.page.LessonRedis;
 import dev.clockwise.server.page.PageFiles;
 import dev.clockwise.topology.internal.secret.Reloadable;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -31,7 +32,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -315,8 +315,8 @@ public final class AdminServer implements AutoCloseable {
 
     /** Returns the base URL, such as {@code http://127.0.0.1:7070}. */
     public String url() {
-        String host = address().getAddress().getHostAddress();
-        return scheme + "://" + NetUtil.toSocketAddressString(host, address().getPort());
+
+        return scheme + "://" + HostAndPort.of(address());
     }
 
     /** Returns whether the home page is the tutorial rather than the fleet view. */

@@ -19,6 +19,7 @@ import dev.clockwise.topology.internal.document.Spelling;
 import dev.clockwise.topology.internal.document.Value;
 import dev.clockwise.topology.internal.document.Value.Mapping;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Sizes;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
 import java.net.InetSocketAddress;
@@ -248,8 +249,8 @@ final class ClusterSettingsReader {
         if (bytes > ClientLimits.MAX_REQUEST_BYTES) {
             throw limits.error(
                     "request",
-                    "limits.request must be at most " + Quantities.formatSize(ClientLimits.MAX_REQUEST_BYTES)
-                            + ", one eighth of the JVM's memory (was " + Quantities.formatSize(bytes)
+                    "limits.request must be at most " + Sizes.format(ClientLimits.MAX_REQUEST_BYTES)
+                            + ", one eighth of the JVM's memory (was " + Sizes.format(bytes)
                             + "): lower the limit, or raise -Xmx");
         }
         return bytes;

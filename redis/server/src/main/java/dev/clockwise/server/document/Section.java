@@ -1,10 +1,13 @@
 package dev.clockwise.server.document;
 
+import dev.clockwise.router.internal.node.IpAddresses;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.internal.document.Value;
 import dev.clockwise.topology.internal.document.Value.Mapping;
 import dev.clockwise.topology.internal.document.Value.Scalar;
 import dev.clockwise.topology.internal.document.Value.Sequence;
+import dev.clockwise.topology.internal.text.Durations;
+import dev.clockwise.topology.internal.text.Sizes;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +102,7 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
 
     Duration duration(String name, Duration defaultValue, Duration min, Duration max) {
         Value value = fields.find(name);
-        return value == null ? defaultValue : Quantities.parseDuration(value, label(name), min, max);
+        return value == null ? defaultValue : parseDuration(value, label(name), min, max);
     }
 
     /** Returns a duration, or null if the field equals {@code disabledValue}. */
@@ -109,12 +113,12 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
             return null;
         }
         Value value = fields.find(name);
-        return value == null ? defaultValue : Quantities.parseDuration(value, label(name), min, max);
+        return value == null ? defaultValue : parseDuration(value, label(name), min, max);
     }
 
     long sizeInBytes(String name, long defaultValue, long min, long max) {
         Value value = fields.find(name);
-        return value == null ? defaultValue : Quantities.parseSize(value, label(name), min, max);
+        return value == null ? defaultValue : parseSize(value, label(name), min, max);
     }
 
     /** Returns an enum constant, written in lowercase with hyphens. */
@@ -135,7 +139,7 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
     InetSocketAddress address(String name, String defaultValue) {
         Value value = fields.find(name);
         String text = value == null ? defaultValue : value.text(label(name));
-        return fields.placeOf(name).check(() -> Quantities.parseAddress(label(name), text), "");
+        return fields.placeOf(name).check(() -> parseAddress(label(name), text), "");
     }
 
     Path file(String name) {
@@ -179,5 +183,36 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
         return value == null
                 ? List.of()
                 : value.sequence(label(name)).items().stream().map(reader).toList();
+    }
+
+    private static Duration parseDuration(Value value, String label, Duration min, Duration max) {
+        return wholeQuantity(value)
+                .flatMap(text -> Durations.parse(text, min, max))
+                .orElseThrow(() -> value.isNot(
+                        label,
+                        "a duration from " + Durations.format(min) + " to " + Durations.format(max),
+                        ": write it as 100ms, 5s, 2m or 1h"));
+    }
+
+    private static long parseSize(Value value, String label, long min, long max) {
+        return wholeQuantity(value)
+                .flatMap(text -> Sizes.parse(text, min, max))
+                .orElseThrow(() -> value.isNot(
+                        label,
+                        "a size from " + Sizes.format(min) + " to " + Sizes.format(max),
+                        ": write it as 64KB or 512MB"));
+    }
+
+    /** Returns the text of a whole number with a unit. A leading zero is refused, because YAML may mean octal by it. */
+    private static Optional<String> wholeQuantity(Value value) {
+        return value instanceof Value.Scalar scalar && scalar.text().matches("(0|[1-9][0-9]*)[A-Za-z]+")
+                ? Optional.of(scalar.text())
+                : Optional.empty();
+    }
+
+    private static InetSocketAddress parseAddress(String label, String text) {
+        return IpAddresses.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(label + " must be an IP address and a port (was " + text
+                        + "): write it as 127.0.0.1:7379, \"[::1]:7379\" or localhost:7379"));
     }
 }

@@ -2,7 +2,7 @@ package dev.clockwise.server.document;
 
 import dev.clockwise.router.internal.spool.SpoolOptions;
 import dev.clockwise.topology.internal.document.Value.Mapping;
-import io.netty.util.NetUtil;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,6 +139,6 @@ final class ServerDocumentReader {
 
     /** Formats an address as host:port. */
     static String formatAddress(InetSocketAddress address) {
-        return NetUtil.toSocketAddressString(address.getAddress().getHostAddress(), address.getPort());
+        return HostAndPort.of(address).toString();
     }
 }

@@ -1,7 +1,7 @@
 /**
  * The router's configuration file. {@code ServerDocument} holds the {@code AdminSettings} and one
  * {@code ClusterSettings} per fleet. {@code ServerDocumentReader} and {@code ClusterSettingsReader} parse them, using
- * {@code Section} for field access and {@code Quantities} for sizes and durations.
+ * {@code Section} for field access.
  */
 @NullMarked
 package dev.clockwise.server.document;

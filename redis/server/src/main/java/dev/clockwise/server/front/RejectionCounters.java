@@ -1,5 +1,6 @@
 package dev.clockwise.server.front;
 
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -27,9 +28,7 @@ public final class RejectionCounters {
     }
 
     private static String format(@Nullable SocketAddress address) {
-        return address instanceof InetSocketAddress inet
-                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
-                : "an unknown address";
+        return address instanceof InetSocketAddress inet ? HostAndPort.of(inet).toString() : "an unknown address";
     }
 
     /** Returns the count for a reason. Each failed login attempt counts separately. */

@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Copies POSIX permissions and ownership between files. Thread-safe. */
-public final class FilePermissions {
+final class FilePermissions {
 
     private FilePermissions() {}
 
@@ -21,7 +21,7 @@ public final class FilePermissions {
      *
      * @throws IOException if the permissions cannot be read or set
      */
-    public static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         PosixFileAttributeView source = Files.getFileAttributeView(from, PosixFileAttributeView.class);
         PosixFileAttributeView target =
                 Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);

@@ -284,9 +284,9 @@ public final class FileStore implements Store {
         }
         try {
             for (Map.Entry<Long, byte[]> entry : added.entrySet()) {
-                AtomicFileReplacer.replace(entryFile(target, entry.getKey()), entry.getValue(), target);
+                AtomicFile.replaceLocked(entryFile(target, entry.getKey()), entry.getValue(), target);
             }
-            lastStable = AtomicFileReplacer.replace(target, document, target);
+            lastStable = AtomicFile.replaceLocked(target, document, target);
         } catch (IOException e) {
             for (long version : added.keySet()) {
                 Files.deleteIfExists(entryFile(target, version));
@@ -312,7 +312,7 @@ public final class FileStore implements Store {
                     throw new IOException("another process is writing the file");
                 }
                 createHistoryDirectory(target);
-                AtomicFileReplacer.replace(entryFile(target, version), entry, target);
+                AtomicFile.replaceLocked(entryFile(target, version), entry, target);
             }
         } catch (IOException e) {
             throw new StoreException(name(), "cannot write the history: " + DocumentFile.reason(e), e);

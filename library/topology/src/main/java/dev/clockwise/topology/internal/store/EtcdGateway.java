@@ -2,6 +2,7 @@ package dev.clockwise.topology.internal.store;
 
 import dev.clockwise.topology.internal.secret.ClientTls;
 import dev.clockwise.topology.internal.secret.Credential;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -193,9 +194,8 @@ final class EtcdGateway {
         if (!member.contains("_")) {
             return member;
         }
-        int colon = member.lastIndexOf(':');
-        String host = InetAddress.getAllByName(member.substring(0, colon))[0].getHostAddress();
-        return (host.contains(":") ? "[" + host + "]" : host) + member.substring(colon);
+        HostAndPort named = HostAndPort.parse(member, HostAndPort.PORT_REQUIRED);
+        return new HostAndPort(InetAddress.getAllByName(named.host())[0].getHostAddress(), named.port()).toString();
     }
 
     private HttpRequest request(int attempted, String method, String json, @Nullable String authorization)

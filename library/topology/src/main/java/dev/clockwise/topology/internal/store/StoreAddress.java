@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.clockwise.topology.internal.secret.ClientTls;
 import dev.clockwise.topology.internal.secret.Credential;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -118,16 +117,9 @@ public record StoreAddress(
 
     private static String withPort(String displayName, String member, int defaultPort) {
         try {
-            // Container tools put underscores in host names, which java.net.URI rejects.
-            int port = new URI("//" + member.replace('_', 'x'))
-                    .parseServerAuthority()
-                    .getPort();
-            if (port == 0 || port > 65_535) {
-                throw new StoreException(displayName, "a port must be 1 to 65535 (was " + port + ")");
-            }
-            return port < 0 ? member + ":" + defaultPort : member;
-        } catch (URISyntaxException e) {
-            throw new StoreException(displayName, member + " is not a valid host name: correct it", e);
+            return HostAndPort.parse(member, defaultPort).toString();
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(displayName, String.valueOf(e.getMessage()), e);
         }
     }
 

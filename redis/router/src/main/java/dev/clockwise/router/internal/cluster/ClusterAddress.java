@@ -10,6 +10,7 @@ import dev.clockwise.topology.internal.secret.Credential;
 import dev.clockwise.topology.internal.store.StoreAddress;
 import dev.clockwise.topology.internal.store.StoreException;
 import dev.clockwise.topology.internal.text.Durations;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,7 @@ public final class ClusterAddress {
     }
 
     static String host(String server) {
-        return server.substring(0, server.lastIndexOf(':'));
+        return HostAndPort.parse(server, HostAndPort.PORT_REQUIRED).host();
     }
 
     private static Duration parseWait(StoreAddress parts, String text) {

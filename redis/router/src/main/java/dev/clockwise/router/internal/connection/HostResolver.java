@@ -2,7 +2,9 @@ package dev.clockwise.router.internal.connection;
 
 import dev.clockwise.Node;
 import dev.clockwise.router.internal.io.BackgroundTasks;
+import dev.clockwise.router.internal.node.IpAddresses;
 import dev.clockwise.router.internal.node.NodeAddress;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import io.netty.channel.EventLoop;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.resolver.dns.DnsNameResolver;
@@ -63,7 +65,10 @@ public final class HostResolver {
                 .negativeTtl(0);
         String server = System.getProperty("clockwise.dns.server");
         if (server != null) {
-            builder.nameServerProvider(new SingletonDnsServerAddressStreamProvider(parseNameServer(server)))
+            InetSocketAddress address = IpAddresses.parse(HostAndPort.bracketed(server))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "clockwise.dns.server must be IP:PORT (was " + server + "): for example, 127.0.0.1:53"));
+            builder.nameServerProvider(new SingletonDnsServerAddressStreamProvider(address))
                     .searchDomains(List.of());
         }
         this.attempts = List.of(
@@ -83,16 +88,6 @@ public final class HostResolver {
     /** Returns a line for each of a node's host names that no longer resolves to the address in use. */
     public Stream<String> staleAddresses(Node node) {
         return trackers.values().stream().flatMap(tracker -> Stream.ofNullable(tracker.staleAddress(node)));
-    }
-
-    private static InetSocketAddress parseNameServer(String server) {
-        String[] parts = server.split(":(?=\\d{1,5}$)", 2);
-        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(parts[0]);
-        if (ip == null || parts.length < 2 || Integer.parseInt(parts[1]) > 65_535) {
-            throw new IllegalArgumentException(
-                    "clockwise.dns.server must be IP:PORT (was " + server + "): for example, 127.0.0.1:53");
-        }
-        return new InetSocketAddress(ip, Integer.parseInt(parts[1]));
     }
 
     /** Returns the tracker of a server, or null if its host is an IP address. */

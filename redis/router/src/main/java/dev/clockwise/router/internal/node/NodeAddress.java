@@ -1,8 +1,7 @@
 package dev.clockwise.router.internal.node;
 
 import dev.clockwise.Node;
-import java.net.URI;
-import java.net.URISyntaxException;
+import dev.clockwise.topology.internal.text.HostAndPort;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -121,32 +120,25 @@ public record NodeAddress(
             throw new EncodingException(describeSubject(node) + " has an invalid user or password: " + ENCODING_HINT
                     + "; nothing was changed");
         }
-        String server = parts.group("server");
-        URI uri;
+        HostAndPort server;
         try {
-            // java.net.URI rejects underscores in host names, but DNS and Docker Compose allow them.
-            uri = new URI("redis://" + server.replace('_', 'x') + rest);
-        } catch (URISyntaxException e) {
+            server = HostAndPort.parse(parts.group("server"), REDIS_PORT);
+        } catch (IllegalArgumentException mayContainSecret) {
             throw invalidAddress(node);
         }
-        int port = uri.getPort() < 0 ? REDIS_PORT : uri.getPort();
-        if (uri.getHost() == null || port == 0 || port > 65_535) {
-            throw invalidAddress(node);
-        }
-        requireNoPathOrQuery(node, uri);
-        int end = uri.getHost().length();
-        String host = server.startsWith("[") ? server.substring(1, end - 1) : server.substring(0, end);
+        requireNoPathOrQuery(node, rest);
         String[] credentials = login == null ? new String[0] : login.split(":", 2);
         String user = credentials.length == 2 && !credentials[0].isEmpty() ? decode(credentials[0]) : null;
         String password = credentials.length == 0 ? null : decode(credentials[credentials.length - 1]);
-        return new NodeAddress(host, port, parts.group("scheme").equalsIgnoreCase("rediss"), user, password);
+        return new NodeAddress(
+                server.host(), server.port(), parts.group("scheme").equalsIgnoreCase("rediss"), user, password);
     }
 
     /** Rejects a path or query. Ignoring a database number would silently serve the wrong database. */
-    private static void requireNoPathOrQuery(Node node, URI uri) {
-        String path = uri.getRawPath();
+    private static void requireNoPathOrQuery(Node node, String rest) {
+        String path = rest.split("[?#]", 2)[0];
         boolean bare = path.isEmpty() || path.equals("/") || path.equals("/0");
-        if (!bare || uri.getRawQuery() != null || uri.getRawFragment() != null) {
+        if (!bare || !path.equals(rest)) {
             throw new IllegalArgumentException(describeSubject(node)
                     + " must end with the port, because a node address takes no database and no options (found a"
                     + (bare
@@ -211,6 +203,6 @@ public record NodeAddress(
         if (sentinelAddress != null) {
             return sentinelAddress.toString();
         }
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return new HostAndPort(host, port).toString();
     }
 }

@@ -1,6 +1,7 @@
 package dev.clockwise.server.admin.http;
 
-import java.io.ByteArrayOutputStream;
+import dev.clockwise.topology.internal.text.Formatting;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,41 +25,31 @@ public final class QueryParameters {
      */
     public static QueryParameters parse(String text) {
         QueryParameters query = new QueryParameters();
-        if (!text.isEmpty()) {
-            for (String part : text.split("&", -1)) {
-                int equals = part.indexOf('=');
-                String name = equals < 0 ? part : part.substring(0, equals);
-                byte[] value = percentDecode(equals < 0 ? "" : part.substring(equals + 1));
-                if (query.values.put(name, value) != null) {
-                    throw new BadQueryException("query parameter " + name + " must not be repeated");
-                }
+        decode(text).forEach((name, values) -> {
+            if (values.size() > 1) {
+                throw new BadQueryException("query parameter " + name + " must not be repeated");
             }
-        }
+            query.values.put(name, values.get(0).getBytes(StandardCharsets.ISO_8859_1));
+        });
         return query;
     }
 
-    private static byte[] percentDecode(String text) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c != '%') {
-                bytes.write(c); // the HTTP decoder maps each byte to one char
-                continue;
-            }
-            int high = hexDigitAt(text, i + 1);
-            int low = hexDigitAt(text, i + 2);
-            if (high < 0 || low < 0) {
-                throw new BadQueryException("a percent sign must be followed by two hexadecimal digits (was \""
-                        + text.substring(i, Math.min(text.length(), i + 3)) + "\"): encode a literal one as %25");
-            }
-            bytes.write(high << 4 | low);
-            i += 2;
+    /** Decodes each byte to one char. */
+    private static Map<String, List<String>> decode(String text) {
+        try {
+            return QueryStringDecoder.builder()
+                    .hasPath(false)
+                    .charset(StandardCharsets.ISO_8859_1)
+                    .semicolonIsNormalChar(true)
+                    .htmlQueryDecoding(false)
+                    .build(text)
+                    .parameters();
+        } catch (IllegalArgumentException e) {
+            throw new BadQueryException(
+                    "a percent sign must be followed by two hexadecimal digits (the query was "
+                            + Formatting.quoted(text) + "): encode a literal one as %25",
+                    e);
         }
-        return bytes.toByteArray();
-    }
-
-    private static int hexDigitAt(String text, int index) {
-        return index < text.length() ? Character.digit(text.charAt(index), 16) : -1;
     }
 
     /** Returns a copy that contains only the named parameter. */
