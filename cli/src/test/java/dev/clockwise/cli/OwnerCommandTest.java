@@ -251,7 +251,7 @@ class OwnerCommandTest {
                 + String.format(Locale.ROOT, "%016x", RING.advanced().keyHash().positionAsLong(new byte[] {'k'}, 0, 1))
                 + "\"}";
         assertThat(captureOutputAtEachRead("--points=160")).containsExactly("", "k\tn\n", "k\tn\nk\tn\n");
-        assertThat(captureOutputAtEachRead("--json")).containsExactly("", json, json + "\n" + json);
+        assertThat(captureOutputAtEachRead("--json")).containsExactly("", json + "\n", json + "\n" + json + "\n");
     }
 
     private static List<String> captureOutputAtEachRead(String form) {

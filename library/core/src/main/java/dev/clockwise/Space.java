@@ -88,8 +88,10 @@ public record Space(BigInteger size) {
 
     /** Formats a position in hexadecimal padded to this space's width, such as {@code 0x00ff} in a space of 2^16. */
     public String hex(Position position) {
-        int digits = Math.max(1, (last().toBigInteger().bitLength() + 3) / 4);
-        String hex = position.toBigInteger().toString(16);
+        int digits = Math.max(1, (size.subtract(BigInteger.ONE).bitLength() + 3) / 4);
+        String hex = position.high() == 0
+                ? Long.toHexString(position.low())
+                : position.toBigInteger().toString(16);
         return "0x" + "0".repeat(Math.max(0, digits - hex.length())) + hex;
     }
 

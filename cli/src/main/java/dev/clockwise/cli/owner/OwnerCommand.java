@@ -19,6 +19,8 @@ import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -121,6 +123,7 @@ public final class OwnerCommand implements Callable<Integer> {
                 new OwnerText(terminal.out(), TsvEscaping.of(raw.isGiven(), terminal.stdoutIsTty()));
 
         private final Node[] owners = new Node[KeyBatch.MAX_KEYS];
+        private final @Nullable Consumer<Record> jsonLines = json ? Json.lines(terminal.out()) : null;
         private final KeyTypeWarning keyTypeWarning;
         private boolean sawKeyWithoutOwner;
 
@@ -156,10 +159,8 @@ public final class OwnerCommand implements Callable<Integer> {
 
         void print(OwnerReport report) {
             sawKeyWithoutOwner |= report.owners().isEmpty();
-            if (json) {
-                Json.write(
-                        terminal.out(),
-                        report.toJson(placement.advanced().keyHash().space()));
+            if (jsonLines != null) {
+                jsonLines.accept(report.toJson(placement.advanced().keyHash().space()));
             } else {
                 textPrinter.print(report);
             }

@@ -1,9 +1,9 @@
 package dev.clockwise.server.json;
 
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.jr.ob.JSON;
@@ -19,11 +19,12 @@ import tools.jackson.jr.ob.api.ExtensionContext;
 public final class Json {
 
     private static final JSON MAPPER = JSON.builder(JsonFactory.builder()
+                    .rootValueSeparator("")
                     .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
                     .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
                     .build())
             .enable(JSON.Feature.WRITE_NULL_PROPERTIES, JSON.Feature.FAIL_ON_UNKNOWN_TYPE_WRITE)
-            .disable(JSON.Feature.USE_IS_GETTERS)
+            .disable(JSON.Feature.USE_IS_GETTERS, JSON.Feature.FLUSH_AFTER_WRITE_VALUE)
             .register(new JacksonJrExtension() {
                 @Override
                 protected void register(ExtensionContext context) {
@@ -39,12 +40,16 @@ public final class Json {
 
     /** Writes a document as one line of UTF-8, without flushing or closing the stream. */
     public static void write(OutputStream out, Record document) {
-        MAPPER.write(document, out);
-        try {
-            out.write('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        lines(out).accept(document);
+    }
+
+    /** Returns a writer that works like {@link #write}, and is faster for many documents. It is not thread-safe. */
+    public static Consumer<Record> lines(OutputStream out) {
+        JsonGenerator generator = MAPPER.createGenerator(out);
+        return document -> {
+            MAPPER.write(document, generator);
+            generator.writeRaw('\n').flush();
+        };
     }
 
     /** Returns a document as one line, without a line terminator. */

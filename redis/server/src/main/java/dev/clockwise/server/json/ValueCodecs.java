@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.io.SerializedString;
 import tools.jackson.jr.ob.api.ReaderWriterProvider;
 import tools.jackson.jr.ob.api.ValueReader;
 import tools.jackson.jr.ob.api.ValueWriter;
@@ -77,18 +78,19 @@ final class ValueCodecs extends ReaderWriterProvider {
                         writeFields(context, generator, value);
                     }
                 } else if (value != null || !field.omitIfNull) {
-                    generator.writeName(field.accessor.getName());
+                    generator.writeName(field.name);
                     context.writeValue(value);
                 }
             }
         }
     }
 
-    private record Field(Method accessor, boolean inline, boolean omitIfNull) {
+    private record Field(SerializedString name, Method accessor, boolean inline, boolean omitIfNull) {
         static Field of(RecordComponent component) {
             Method accessor = component.getAccessor();
             accessor.setAccessible(true); // most records are private to their command
             return new Field(
+                    new SerializedString(component.getName()),
                     accessor,
                     component.isAnnotationPresent(Inline.class),
                     component.isAnnotationPresent(OmitIfNull.class));

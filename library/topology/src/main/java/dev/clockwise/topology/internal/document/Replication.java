@@ -75,11 +75,6 @@ public record Replication(
         return Math.min(replicas, members.size()) - 1;
     }
 
-    /** Returns whether some keys may have no in-sync copy, without regard to zones. See {@link #mayLackCopies}. */
-    public boolean isRecovering() {
-        return notInSync().size() > tolerated() || !outages.isEmpty();
-    }
-
     /** Returns whether some keys may have no in-sync copy. {@code topology} is the one that this section describes. */
     public boolean mayLackCopies(Topology topology) {
         return !outages.isEmpty() || mayHoldAllCopies(topology, notInSync());
