@@ -131,6 +131,9 @@ class LessonFiguresTest extends InBrowser {
             assertThat(text(".core")).isEqualTo(explanation.get("owner").asString() + " keeps it");
             assertThat(texts("img")).isEmpty();
         }
+        tabTo("#typed"); // later scenes use the last key
+        browser.type("user:42");
+        awaitSceneEnd("user:42");
     }
 
     /** Latencies vary between runs, so the expected value comes from the response that the page received. */

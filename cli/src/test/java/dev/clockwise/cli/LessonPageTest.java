@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the lesson page's accessibility, layout and controls. {@link LessonFiguresTest} checks its numbers. */
 @Tag("long")
@@ -147,8 +149,119 @@ class LessonPageTest extends InBrowser {
         assertThat(texts(".hand")).hasSize(2);
         browser.press(" ");
         await("[data-done=true]");
+    }
+
+    @Test
+    void leftArrowOnTheFirstSceneStaysInTheLesson() {
+        open("arrival", 1);
         browser.press("ArrowLeft");
+        assertThat(browser.eval("location.hash").asString()).isEqualTo("#arrival");
+    }
+
+    @Test
+    void pageWithATrailingSlashOpens() {
+        browser.open(page.url() + "lesson/?t=0#loss");
+        await("[data-scene=loss]");
+        assertThat(browser.eval("location.href").asString()).endsWith("/lesson?t=0#loss");
+        browser.open(page.url() + "fleet/");
         await(".fleet");
+    }
+
+    @Test
+    void longKeyHasTheOwnerThatTheCommandLineNames() {
+        String key = "k".repeat(5_000) + "é";
+        JsonNode explanation = explain(key);
+
+        typeKey(key);
+
+        await("dd", explanation.get("position").asString());
+        await(".core", explanation.get("owner").asString() + " keeps it");
+        assertThat(text(".commands")).contains(key);
+    }
+
+    @Test
+    void keyAboveTheLimitHasNoOwnerAndTheLimitIsShown() {
+        typeKey("é".repeat(32_769));
+        await(".hint", "This key has 65,538 bytes, and the page takes 65,536");
+        assertThat(text(".core")).isEqualTo("?");
+        assertThat(text(".commands")).isEmpty();
+
+        String longestKey = "é".repeat(32_768);
+        typeKey(longestKey);
+        await("dd", explain(longestKey).get("position").asString());
+    }
+
+    @Test
+    void typedKeySurvivesReloadAndBackAndIsUsedByLaterScenes() {
+        String key = "$&<b>:7";
+        String owner = explain(key).get("owner").asString();
+        assertThat(owner).isNotEqualTo(explain("user:42").get("owner").asString());
+        typeKey(key);
+
+        open("key", 1);
+        assertThat(browser.eval("typed.value").asString()).isEqualTo(key);
+        browser.eval("location.hash = 'miss'");
+        await("[data-scene=miss] .say", owner + " lacks " + key);
+        assertThat(texts(".name")).startsWith("GET " + key + " → nothing");
+        assertThat(text(".hint")).contains("with user:42 in place of your key");
+        browser.eval("history.back()");
+        await("[data-scene=key] .core", owner + " keeps it");
+        assertThat(browser.eval("typed.value").asString()).isEqualTo(key);
+        open("copies", 1);
+        assertThat(text(".say")).contains(key);
+    }
+
+    private void typeKey(String key) {
+        open("key", 1);
+        browser.call("Animation.setPlaybackRate", Map.of("playbackRate", 20));
+        tabTo("#typed");
+        browser.type(key);
+    }
+
+    private static JsonNode explain(String key) {
+        return CommandRun.of("explain", "--json", "--nodes", "A,B,C,D,E", "--placement", "lesson", "--points", "1", key)
+                .json();
+    }
+
+    @Test
+    void hotKeySceneExplainsItsOwnerAndItsUnevenSplit() {
+        open("hot", .5);
+        assertThat(text(".panel .hint"))
+                .isEqualTo("With 100 points for each node, user:42 is on B. With one, it was on D.");
+        open("hot", 1);
+        assertThat(text(".hint")).contains("by chance", "of 20 on B");
+    }
+
+    @Test
+    void onAPhoneEveryControlIsLargeEnoughAndThereIsAWayBack() throws IOException {
+        browser.resize(360, 820);
+        open("loss", 1);
+        assertReadable();
+        assertThat(browser.eval("""
+                [...document.querySelectorAll('.time :is(a, button, select)')].filter(e => e.checkVisibility())
+                  .filter(e => e.offsetWidth < 44 || e.offsetHeight < 24).map(e => e.outerHTML)
+                """)).isEmpty();
+        tabTo(".previous");
+        browser.press("Enter");
+        await("[data-scene=key]");
+        assertThat(text("option:checked")).isEqualTo("Key");
+        tabTo(".time select");
+        browser.press("ArrowRight");
+        await("[data-scene=loss]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1280, 800", "360, 820"})
+    void noTextIsCutByItsPanelOrByTheTimeline(int width, int height) {
+        browser.resize(width, height);
+        for (String scene : SCENES) {
+            open(scene, 1);
+            assertThat(browser.eval("""
+                    [...document.querySelectorAll('.panel, figcaption')].filter(e => e.scrollHeight > e.clientHeight + 1
+                      || e.getBoundingClientRect().bottom > document.querySelector('.time').getBoundingClientRect().top + 1)
+                      .map(e => e.textContent)
+                    """)).as(scene).isEmpty();
+        }
     }
 
     @Test

@@ -259,7 +259,11 @@ public final class AdminServer implements AutoCloseable {
         URI target = new URI(request.uri());
         String query = target.getRawQuery();
         String path = Objects.requireNonNullElse(target.getPath(), "");
-        AdminResponse file = staticFiles.get(path);
+        // A page loads its files by relative URLs, so it cannot be served under a trailing slash.
+        AdminResponse file = path.equals("/lesson/") || path.equals("/fleet/")
+                ? AdminResponse.redirect(
+                        ".." + path.substring(0, path.length() - 1) + (query == null ? "" : "?" + query))
+                : staticFiles.get(path);
         AdminEndpoint endpoint = endpoints.get(path);
         List<String> methods =
                 endpoint != null && path.equals(TUTORIAL_RUN_PATH) ? List.of("POST") : List.of("GET", "HEAD");

@@ -44,6 +44,7 @@ public final class PageFiles {
                                 "lesson.js",
                                 "scenes.js",
                                 "cache.js",
+                                "chosen-key.js",
                                 "changes.js",
                                 "hot-key.js",
                                 "java.js",

@@ -1,9 +1,10 @@
 // The cache miss and eviction scenes, which replay the results of commands run on a real Redis.
+import { EXAMPLE_KEY, chosenKeyOr, keyLabel } from './chosen-key.js';
 import { html, svg } from './lit-html.js';
 import { during, eased, lerp, travel } from './motion.js';
 import { badge, core, rows, sum } from './parts.js';
 import { band, clockwiseDistance, pins, polarPoint, sectors, trail, zoom } from './ring.js';
-import { NODES, STILL, fetchInitialLookup, keys, pointsOf } from './scenes.js';
+import { NODES, STILL, fetchFrame, fetchLookup, keys, pointsOf } from './scenes.js';
 import { curl, oneAtATime } from './server.js';
 import { play } from './stage.js';
 
@@ -21,7 +22,10 @@ const database = (turn, travelled) => svg`
 
 export async function miss(request) {
   const run = () => request('run', { scene: 'miss' });
-  let [[frame, lookup], result] = await Promise.all([fetchInitialLookup(request), run()]);
+  let [frame, lookup, result] = await Promise.all([fetchFrame(request), fetchLookup(request, chosenKeyOr(EXAMPLE_KEY)), run()]);
+  const owner = NODES.get(lookup.owner);
+  // The router sends no text of a request to Redis, so its own key stands in for the reader's.
+  const withChosenKey = command => command.replace(result.key, () => keyLabel(lookup.key, 10));
   const rerun = oneAtATime(async () => {
     result = await run();
     play();
@@ -34,23 +38,24 @@ export async function miss(request) {
       const now = Math.min(3, Math.floor(4 * t)), travelled = travel(4 * t - now, .1, .6);
       const list = steps.map(({ command, reply, micros }, i) => {
         const done = eased(4 * t - i, i === 1 ? .1 : .6, .7);
-        const name = done && i !== 1 ? `${command} → ${reply ?? 'nothing'}` : command;
-        return { node: { ...(i === 1 ? DATABASE : D), name }, now: micros * done, hollow: i > now, text: done ? ms(micros * done) : '' };
+        const name = done && i !== 1 ? `${withChosenKey(command)} → ${reply ?? 'nothing'}` : withChosenKey(command);
+        return { node: { ...(i === 1 ? DATABASE : owner), name }, now: micros * done, hollow: i > now, text: done ? ms(micros * done) : '' };
       });
       const missed = ms(sum(list.slice(0, 3).map(row => row.now))), hit = list[3].now;
       return {
         title: html`First a miss, <br>then a hit.`,
-        text: html`${badge(D)} lacks ${result.key}, so your program asks the slow database and stores the answer. Each key that moves costs such a miss.`,
+        text: html`${badge(owner)} lacks ${keyLabel(lookup.key)}, so your program asks the slow database and stores the answer. Each key that moves costs such a miss.`,
         panel: html`
           ${rows(list, { full: result.databaseMicros, named: true, label: 'Commands', heads: ['Step and reply', 'time'] })}
-          <p class="hint">Measured on a real Redis. The database’s time is assumed. <button @click=${rerun}>Run it again</button></p>`,
+          <p class="hint">Measured on a real Redis${lookup.key === result.key ? '' : `, with ${result.key} in place of your key`}.
+            The database’s time is assumed. <button @click=${rerun}>Run it again</button></p>`,
         disc: {
           drawing: [
             band(frame.arcs, STILL, { pale: 1 }), keys(frame.keys, STILL, { pale: () => 1 }),
-            sectors(STILL.pieces(frame.arcs.filter(arc => arc.after === D && t > .65))),
+            sectors(STILL.pieces(frame.arcs.filter(arc => arc.after === owner && t > .65))),
             database(lookup.turn, now === 1 ? travelled : 0),
             trail(lookup.turn, lookup.turn + clockwiseDistance(lookup.turn, lookup.turns[0]) * (now === 1 ? 0 : travelled), 1),
-            pins(pointsOf(frame, 'after').map(pin => ({ ...pin, size: pin.node === D ? 1.25 : 1 }))),
+            pins(pointsOf(frame, 'after').map(pin => ({ ...pin, size: pin.node === owner ? 1.25 : 1 }))),
           ],
           core: hit ? core('a hit takes', ms(hit), html`the miss took ${missed}`) : core('a miss takes', missed, 'so far'),
         },

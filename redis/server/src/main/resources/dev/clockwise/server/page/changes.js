@@ -3,7 +3,7 @@ import { html, svg } from './lit-html.js';
 import { during, eased, lerp, travel } from './motion.js';
 import { CHANGE, badge, core, count, rows } from './parts.js';
 import { BOX, Sweep, band, hand, holes, moves, pins, sectors, track, zoom } from './ring.js';
-import { ALL, NODES, command, fetchFrame, fetchInitialLookup, keyCloud, keys, pointsOf, without } from './scenes.js';
+import { ALL, NODES, command, fetchFrame, keyCloud, keys, pointsOf, without } from './scenes.js';
 import { oneAtATime } from './server.js';
 import { draw, play } from './stage.js';
 
@@ -114,7 +114,7 @@ export async function rules(request) {
       return { ...rule, owners, large: { ...owners } };
     })),
   });
-  let [{ lost, results }] = await Promise.all([leave('C'), fetchInitialLookup(request)]), enlarged = RULES.length - 1;
+  let [{ lost, results }] = await Promise.all([leave('C'), fetchFrame(request)]), enlarged = RULES.length - 1;
   const choose = oneAtATime(async id => {
     ({ lost, results } = await leave(id));
     play(.1);

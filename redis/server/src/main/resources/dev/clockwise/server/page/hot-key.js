@@ -3,7 +3,7 @@ import { html, svg } from './lit-html.js';
 import { during, eased, lerp, travel } from './motion.js';
 import { badge, core, count, rows, shareText, slider, sum } from './parts.js';
 import { polarPoint, track } from './ring.js';
-import { ALL, NODES, STILL, command, fetchInitialLookup, keyCloud, keys } from './scenes.js';
+import { ALL, NODES, STILL, command, fetchFrame, keyCloud, keys } from './scenes.js';
 import { oneAtATime } from './server.js';
 import { play } from './stage.js';
 
@@ -21,8 +21,9 @@ export async function hotKey(request) {
   let wanted = 20;
   const fetchLoad = subKeys => request('hotkey', { points: POINTS, subKeys });
   let [whole, split, owners] = await Promise.all([
-    fetchLoad(1), fetchLoad(wanted), request('owners', { points: POINTS }), fetchInitialLookup(request)]);
+    fetchLoad(1), fetchLoad(wanted), request('owners', { points: POINTS }), fetchFrame(request)]);
   const [origin] = whole.parts, keyCount = keyCloud.keys.length;
+  const { owner: ownerWithOnePoint } = await request('walk', { key: whole.key });
   const owned = id => [...owners.after].filter(owner => owner === id).length;
   const follow = oneAtATime(async () => {
     split = await fetchLoad(wanted);
@@ -45,12 +46,16 @@ export async function hotKey(request) {
       const circles = (spread ? load : whole).parts.map(({ node, turn }) => svg`
         <circle class="hot-key ${NODES.get(spread > .5 ? node : origin.node).colour}" r=${radius.toFixed(1)}
           transform="translate(${polarPoint(lerp(origin.turn, turn, spread), ORBIT)})" />`);
+      const partsOfBusiest = load.parts.filter(part => part.node === busiest.node.id).length;
       return {
         title: html`One hot key, <br>one busy node.`,
         text: 'Consistent hashing balances keys, not traffic. Cache a hot key, read its replicas, or split it, as here.',
         panel: html`
           ${slider(`Split ${whole.key} into sub-keys`, SUB_KEYS, t < .6 ? 1 : wanted, choose)}
-          ${rows(list, { full: .65, heads: [`Share of ${count(Math.round(total))} requests, counted`, 'now'] })}`,
+          ${rows(list, { full: .65, heads: [`Share of ${count(Math.round(total))} requests, counted`, 'now'] })}
+          <p class="hint">${isSplit
+            ? `Sub-keys land by chance (${partsOfBusiest} of ${load.parts.length} on ${busiest.node.id}), so more of them can be worse.`
+            : `With ${POINTS} points for each node, ${whole.key} is on ${origin.node}. With one, it was on ${ownerWithOnePoint}.`}</p>`,
         disc: {
           drawing: [track, keys(owners, STILL, { pale: () => during(t, .08, .2) }), circles],
           core: core(html`${badge(busiest.node)} serves`, shareText(busiest.now), 'of all requests'),

@@ -4,13 +4,13 @@ import { html, nothing } from './lit-html.js';
 import { during } from './motion.js';
 import { CHANGE, core, rows } from './parts.js';
 import { Sweep, track } from './ring.js';
-import { ALL, NODES, fetchInitialLookup, keyCloud, keys } from './scenes.js';
+import { ALL, NODES, fetchFrame, keyCloud, keys } from './scenes.js';
 
 /** When each line of the example starts to run. */
 const STARTS = [0, .15, .3, .48, .88];
 
 export async function java(request) {
-  const [example] = await Promise.all([request('java'), fetchInitialLookup(request)]);
+  const [example] = await Promise.all([request('java'), fetchFrame(request)]);
   const { lines, nodes, before, after } = example, moved = moving(example);
   const owned = (owners, letter) => [...owners].filter(owner => owner === letter).length;
   return {

@@ -24,15 +24,23 @@ const SCENES = [
   { id: 'load', name: 'Your nodes', open: () => new Promise(() => location.replace('fleet')) },
 ].filter(scene => !scene.redis || document.documentElement.dataset.redis === 'true');
 
+const answers = new Map();
 let controller;
+
+/** Asks the router each question once. Only `run` can answer differently. Scenes may modify the copy that they get. */
+async function ask(path, query, signal) {
+  const question = path + JSON.stringify(query);
+  if (path === 'run' || !answers.has(question)) answers.set(question, await request(path, query, signal));
+  return structuredClone(answers.get(question));
+}
 
 async function openScene() {
   const { id, name, open } = SCENES.find(scene => `#${scene.id}` === location.hash) ?? SCENES[0];
   const first = !controller;
   controller?.abort();
   const { signal } = controller = new AbortController();
-  const scene = await open((path, query = {}) => request(path, query, signal));
-  const action = { name: id === SCENES.at(-1).id ? 'Again' : 'Next', run: () => step(1) };
+  const scene = await open((path, query = {}) => ask(path, query, signal));
+  const action = { name: 'Next', run: () => step(1) };
   const enter = () => {
     if (signal.aborted) return;
     document.title = `${name} · Clockwise`;

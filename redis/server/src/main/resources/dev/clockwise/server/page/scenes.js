@@ -1,4 +1,5 @@
 // The lesson's scenes on the ring itself. Each function fetches its data and returns a scene as defined in stage.js.
+import { EXAMPLE_KEY, MAX_KEY_BYTES, byteLength, chosenKeyOr, keyLabel, rememberKey, typedKey } from './chosen-key.js';
 import { html, nothing } from './lit-html.js';
 import { during, eased, lerp, reducedMotion, travel } from './motion.js';
 import { CHANGE, badge, core, count, nodeStyles, percent, plural, rows, shareText, shellQuote, slider } from './parts.js';
@@ -15,7 +16,6 @@ export const command = (verb, nodes, points, more = '') =>
 
 /** The sample keys. Initialized when the first frame is loaded. */
 export let keyCloud;
-let initialLookup;
 
 /** Fetches a change of the lesson's ring, and attaches each node's display style. */
 export async function fetchFrame(request, query) {
@@ -25,8 +25,11 @@ export async function fetchFrame(request, query) {
   return { ...frame, nodes, arcs: arcsOf(frame, index => nodes[index].node) };
 }
 
-/** Fetches the initial ring and the lookup of user:42, once for all scenes. */
-export const fetchInitialLookup = async request => initialLookup ??= await Promise.all([fetchFrame(request, {}), request('walk', { key: 'user:42' })]);
+/** Fetches the lookup of a key. The answer has the key as it was given. */
+export const fetchLookup = async (request, key, query) => ({ ...await request('walk', { key, ...query }), key });
+
+const explain = (key, points, options = '') =>
+  command('explain', ALL, points, options + (key.startsWith('-') ? '-- ' : '') + shellQuote(key));
 
 export const pointsOf = (frame, side) => frame.points[side].map(({ node, turn }) => ({ node: NODES.get(node), turn }));
 
@@ -80,36 +83,42 @@ export async function arrival(request) {
 }
 
 export async function key(request) {
-  let [frame, lookup] = await fetchInitialLookup(request);
-  let typed = lookup.key, handFrom = 0, handAt = 0;
-  const follow = oneAtATime(async () => {
-    [lookup, handFrom] = [await request('walk', { key: typed.toWellFormed() }), handAt];
+  let [frame, lookup] = await Promise.all([fetchFrame(request), fetchLookup(request, chosenKeyOr(EXAMPLE_KEY))]);
+  let handFrom = 0, handAt = 0;
+  const follow = oneAtATime(async key => {
+    [lookup, handFrom] = [await fetchLookup(request, key), handAt];
     scene.ms = 2200;
     play(.1);
   });
   const choose = text => {
-    typed = text;
-    follow();
+    rememberKey(text);
+    stop();
+    if (byteLength(typedKey) <= MAX_KEY_BYTES) follow(typedKey);
   };
   const scene = {
     ms: 4200,
     pick: pointer => choose(keyCloud.under(pointer).key.name),
-    view(t) {
+    view(time) {
+      // Without an answer for the text in the field, the scene stands at its start and names no owner.
+      const typed = typedKey ?? EXAMPLE_KEY, isAnswered = lookup.key === typed, t = isAnswered ? time : .1;
       const owner = NODES.get(lookup.owner), pale = during(t, 0, .1), unlit = pale - during(t, .82, .95);
       const walked = lookup.turn + clockwiseDistance(lookup.turn, lookup.turns[0]) * travel(t, .46, .84);
       const owned = arc => arc.after === owner;
-      handAt = lerp(handFrom, lookup.turn, travel(t, .1, .36));
+      if (isAnswered) handAt = lerp(handFrom, lookup.turn, travel(t, .1, .36));
       return {
         title: 'Every key has its place.',
         text: 'A hash turns each name into a place on the ring, for keys and for nodes. A key walks clockwise, and the first node it meets keeps it.',
         panel: html`
           <label class="label" for="typed">Type any key</label>
-          <input class="field ${typed.length > 14 ? 'long' : ''}" id="typed" .value=${typed} maxlength="100" autocomplete="off"
+          <input class="field ${typed.length > 14 ? 'long' : ''}" id="typed" .value=${typed} autocomplete="off"
             autocapitalize="off" spellcheck="false" @input=${event => choose(event.target.value)}>
           <dl>
-            <div><dt class="label">hash</dt><dd>${lookup.position}</dd></div>
-            <div><dt class="label">place</dt><dd>${percent(lookup.turn, 2)} %</dd></div>
-          </dl>`,
+            <div><dt class="label">hash</dt><dd>${isAnswered ? lookup.position : '–'}</dd></div>
+            <div><dt class="label">place</dt><dd>${isAnswered ? `${percent(lookup.turn, 2)} %` : '–'}</dd></div>
+          </dl>
+          <p class="hint" role="status">${byteLength(typed) > MAX_KEY_BYTES
+            ? `This key has ${count(byteLength(typed))} bytes, and the page takes ${count(MAX_KEY_BYTES)}. Shorten it, or use clockwise explain.`
+            : nothing}</p>`,
         disc: {
           drawing: [
             sectors(STILL.pieces(frame.arcs.filter(arc => !owned(arc))), BAND, pale),
@@ -119,11 +128,11 @@ export async function key(request) {
             trail(lookup.turn, walked, during(t, .34, .42)),
             pins(pointsOf(frame, 'after').map(pin => ({ ...pin, size: pin.node === owner ? 1 + .25 * travel(t, .82, .92) : 1 }))),
           ],
-          core: t < .84
-            ? core('', html`${percent(handAt, 0)}<small> %</small>`, 'of the way round')
+          core: !isAnswered ? core('', '?', '')
+            : t < .84 ? core('', html`${percent(handAt, 0)}<small> %</small>`, 'of the way round')
             : html`${badge(owner, 'big')} <span class="what">keeps it</span>`,
         },
-        commands: [command('explain', ALL, 1, (lookup.key.startsWith('-') ? '-- ' : '') + shellQuote(lookup.key))],
+        commands: isAnswered ? [explain(typed, 1)] : [],
       };
     },
   };
@@ -277,9 +286,10 @@ export async function weight(request) {
 }
 
 export async function copies(request) {
-  const POINTS = 3, KEY = 'user:991', VERDICTS = { owner: 'owner', copy: 'copy', 'same-node': 'met before' };
+  // The walk of the example key meets a node twice.
+  const POINTS = 3, KEY = chosenKeyOr('user:991'), VERDICTS = { owner: 'owner', copy: 'copy', 'same-node': 'met before' };
   let wanted = 3;
-  const walk = () => request('walk', { key: KEY, points: POINTS, copies: wanted });
+  const walk = () => fetchLookup(request, KEY, { points: POINTS, copies: wanted });
   let [frame, lookup] = await Promise.all([fetchFrame(request, { points: POINTS }), walk()]);
   const follow = oneAtATime(async () => {
     lookup = await walk();
@@ -301,7 +311,7 @@ export async function copies(request) {
       const met = steps.filter(step => step.shown), held = met.filter(step => !step.hollow).length;
       return {
         title: html`Want replicas? <br>Keep walking.`,
-        text: `A node that stops loses its data. So ${KEY} walks on until it has met ${plural(lookup.owners.length, 'node')}, and each keeps it. A node counts only once.`,
+        text: `A node that stops loses its data. So ${keyLabel(KEY)} walks on until it has met ${plural(lookup.owners.length, 'node')}, and each keeps it. A node counts only once.`,
         panel: html`
           ${slider('Replicas (copies)', [1, 2, 3, 4, 5], wanted, choose)}
           <ol class="steps">${met.map(({ node, hollow, verdict, shown }) => html`
@@ -313,7 +323,7 @@ export async function copies(request) {
           core: core('', held, held === 1 ? 'node keeps it' : 'nodes keep it'),
           caption: `Here each node has ${POINTS} points.`,
         },
-        commands: [command('explain', ALL, POINTS, `-n ${lookup.owners.length} ${KEY}`)],
+        commands: [explain(KEY, POINTS, `-n ${lookup.owners.length} `)],
       };
     },
   };

@@ -7,8 +7,8 @@ const notice = document.querySelector('.notice'), dialog = document.querySelecto
 let needsToken = document.documentElement.dataset.token === 'true';
 let token = withStorage(storage => storage.getItem(TOKEN_STORAGE_KEY)), tokenPrompt;
 
-/** Accesses session storage. If the browser forbids it, the token lasts only until the page is reloaded. */
-function withStorage(use) {
+/** Accesses session storage. If the browser forbids it, a value lasts only until the page is reloaded. */
+export function withStorage(use) {
   try {
     return use(sessionStorage);
   } catch {

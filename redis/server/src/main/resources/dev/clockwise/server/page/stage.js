@@ -11,6 +11,7 @@ const START_DELAY_MS = 900;
 const ICONS = {
   Pause: 'M3 2h4v14H3zM11 2h4v14h-4z',
   Play: 'M4 1.5v15l12-7.5z',
+  Previous: 'M12.5 0L14.5 2l-7 7 7 7-2 2-9-9z',
   Replay: 'M9 3V0L4 4.5 9 9V6a4.5 4.5 0 1 1-4.5 4.5H1.5A7.5 7.5 0 1 0 9 3z',
 };
 
@@ -93,9 +94,19 @@ function timeline() {
           <i><i .style=${`scale:${clamp(now + clock.t - i).toFixed(3)} 1`}></i></i><span>${link.name}</span>
         </a></li>`)}
       </ol>
+      ${links.length > 1 ? sceneMenu(links, now) : nothing}
       <button class="act ${clock.t === 1 ? 'due' : ''}" @click=${act}>${action.name}</button>
     </nav>`;
 }
+
+/** Renders the controls that replace the scene links where those would be too narrow to press. */
+const sceneMenu = (links, now) => html`
+  <button class="previous" aria-label="Previous" title="Previous" ?disabled=${now === 0} @click=${() => step(-1)}>
+    <svg viewBox="0 0 18 18" aria-hidden="true"><path d=${ICONS.Previous} /></svg>
+  </button>
+  <select aria-label="Scene" @change=${event => location.hash = event.target.value}>
+    ${links.map((link, i) => html`<option value=${link.id} .selected=${i === now}>${link.name}</option>`)}
+  </select>`;
 
 function act(event) {
   if (event.detail) event.currentTarget.blur(); // after a mouse click, Space should toggle playback again
@@ -111,10 +122,11 @@ function scrub({ type, currentTarget: bar, pointerId, clientX }) {
   stop((clientX - box.x) / box.width);
 }
 
-/** Goes to the previous (-1) or next (1) scene, relative to the URL because the current scene may still be loading. */
+/** Goes to the previous (-1) or next (1) scene, if any. It counts from the URL, because the current scene may still be loading. */
 export function step(direction) {
   const { links } = navigation, now = Math.max(0, links.findIndex(link => `#${link.id}` === location.hash));
-  location.hash = links.at((now + direction) % links.length).id;
+  const next = links[now + direction];
+  if (next) location.hash = next.id;
 }
 
 addEventListener('resize', draw);

@@ -52,6 +52,11 @@ public final class AdminResponse {
         return new AdminResponse(200, contentType, text.getBytes(StandardCharsets.UTF_8), null, Map.of());
     }
 
+    /** Creates a redirect. The location may be relative. */
+    public static AdminResponse redirect(String location) {
+        return new AdminResponse(307, "text/plain", new byte[0], null, Map.of("Location", location));
+    }
+
     /** Creates a JSON error response. */
     public static AdminResponse error(int status, String message) {
         return json(status, new ErrorJson(message));
