@@ -172,7 +172,8 @@ class SavedKeysTest {
     @Test
     void headerRowIsSkippedUnlessItIsTheOnlyLine() {
         assertThat(run("owner -t RING", "\n\"key\"\n" + KEYS).text()).isEqualTo(OWNERS);
-        assertThat(run("owner -t RING", "Keys of March\n\nkey\n" + KEYS).text()).isEqualTo(OWNERS);
+        assertThat(run("owner -t RING", "Keys of March\n\"\"\n\nkey \n" + KEYS).text())
+                .isEqualTo(OWNERS);
         CommandRun headerOnlyRun = run("owner -t RING", "key\n");
         assertThat(headerOnlyRun.text()).isEqualTo("key\t" + RING.owner("key").id() + "\n");
         assertThat(headerOnlyRun.err()).isEmpty();
@@ -213,7 +214,13 @@ class SavedKeysTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"Key\tOwner", "\"cache key\"\t\"server name\"", "user_id\tShard", "Owners, March\n\nkey\towner"})
+            strings = {
+                "Key\tOwner",
+                "\"cache key\"\t\"server name\"",
+                "user_id\tShard",
+                "key \t owner",
+                "Owners, March\n\nkey\towner"
+            })
     void aHeaderRowOfOwnersIsSkippedWithAWarning(String header) {
         for (char separator : "\t,;".toCharArray()) {
             CommandRun diff = run("diff RING --owners -", (header + "\n" + OWNERS).replace('\t', separator));
@@ -278,6 +285,7 @@ class SavedKeysTest {
         assertThat(run("diff RING --owners -", OWNERS + "\"a\"\"b\"\tx\n").err())
                 .contains("is in quotes");
         assertThat(run("diff RING --owners -", "x\tk\n").err()).contains("put KEY before OWNER");
+        assertThat(run("diff RING --owners -", "owner,key\nx,k\n").err()).contains("put KEY before OWNER");
         assertThat(run("diff RING --owners -", OWNERS.replaceAll("(?m)^[^\t\n]+", "\"$0\""))
                         .err())
                 .contains("warning: standard input: ", "is in quotes");

@@ -19,7 +19,7 @@ final class KeyLineFilter {
     static final int HEAD_LINES = 10;
 
     private static final Pattern HEADER =
-            Pattern.compile("(?i)[\"']?((cache|redis)[ _-]?)?(keys?|key[ _-]?name)[\"']?");
+            Pattern.compile("(?i) *[\"']?((cache|redis)[ _-]?)?(keys?|key[ _-]?name)[\"']? *");
 
     private final KeySyntaxWarning syntaxWarning = new KeySyntaxWarning();
     private final MonitorLogFilter monitorLog = new MonitorLogFilter();
@@ -38,15 +38,14 @@ final class KeyLineFilter {
         if (headerLines > 0) {
             lines.retain(i -> i >= headerLines);
         }
-        for (int i = 0; i < lines.count(); i++) {
-            syntaxWarning.inspectEnds(lines.bytes(), lines.offset(i), lines.offset(i) + lines.length(i));
-        }
+        syntaxWarning.inspectEnds(lines);
         sink.acceptBatch(lines);
     }
 
     private static boolean isBlank(KeyBatch lines, int index) {
         return lines.length(index) == 0
                 || (lines.bytes()[lines.offset(index)] <= ' '
+                        && lines.bytes()[lines.offset(index) + lines.length(index) - 1] <= ' '
                         && Whitespace.strip(text(lines, index)).isEmpty());
     }
 
@@ -81,8 +80,9 @@ final class KeyLineFilter {
         return isMonitorLog;
     }
 
+    /** Returns whether a line has several words, or is an empty row as a spreadsheet saves it. */
     private static boolean isTitle(String line) {
-        return line.strip().contains(" ");
+        return line.strip().contains(" ") || line.equals("\"\"");
     }
 
     /** Returns the warnings about the lines that have been read. */

@@ -27,6 +27,12 @@ final class KeySyntaxWarning {
 
     private volatile @Nullable String warning;
 
+    void inspectEnds(KeyBatch keys) {
+        for (int i = 0; i < keys.count(); i++) {
+            inspectEnds(keys.bytes(), keys.offset(i), keys.offset(i) + keys.length(i));
+        }
+    }
+
     /** Checks a key for quotes and padding. For a typical key, only the first and last bytes are examined. */
     void inspectEnds(byte[] bytes, int from, int to) {
         if (from < to && (bytes[from] <= ' ' || bytes[to - 1] <= '\'') && warning == null) {

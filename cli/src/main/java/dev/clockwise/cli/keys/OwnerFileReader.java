@@ -19,7 +19,7 @@ public final class OwnerFileReader {
 
     public static final String INPUT_KIND = "owners file";
 
-    private static final Pattern HEADER = Pattern.compile("(?i)" + columnTitleRegex("key|name|keyname|id") + "[\t,;] *"
+    private static final Pattern HEADER = Pattern.compile("(?i)" + columnTitleRegex("key|name|keyname|id") + "[\t,;]"
             + columnTitleRegex("owner|node|server|host|hostname|shard|backend|address|instance") + "[\t,; ]*");
 
     private static final int MAX_HEADER_LENGTH = 200;
@@ -35,7 +35,6 @@ public final class OwnerFileReader {
 
     private @Nullable OwnerRowFormat format;
     private long lineNumber;
-    private long rows;
 
     private OwnerFileReader(KeySource source, Predicate<String> isNodeId, BiConsumer<byte[], String> sink) {
         this.source = source;
@@ -45,7 +44,7 @@ public final class OwnerFileReader {
 
     /** Returns a regex for a column title that contains one of the given words. */
     private static String columnTitleRegex(String alternatives) {
-        return "\"?([a-z]+[ _-])*(" + alternatives + ")s?([ _-][a-z]+)*\"?";
+        return " *\"?([a-z]+[ _-])*(" + alternatives + ")s?([ _-][a-z]+)*\"? *";
     }
 
     /**
@@ -118,8 +117,9 @@ public final class OwnerFileReader {
             sink.accept(key, owner);
             return;
         }
-        if (rows++ == 0 && !isNodeId.test(owner) && isNodeId.test(decode(cells.get(0)))) {
-            warnings.add("the columns appear to be swapped: put KEY before OWNER");
+        if (lineNumber <= KeyLineFilter.HEAD_LINES && !isNodeId.test(owner) && isNodeId.test(decode(cells.get(0)))) {
+            syntaxWarning.warn(
+                    decode(cells.get(0)), "is a node, so the columns appear to be swapped: put KEY before OWNER");
         }
         if (cells.get(0).contains("\t")) {
             syntaxWarning.warn(

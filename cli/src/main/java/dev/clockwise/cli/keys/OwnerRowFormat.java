@@ -19,10 +19,10 @@ enum OwnerRowFormat {
 
     /** Returns TSV if any line has tab-separated cells, and otherwise the format that finds two cells in more lines. */
     static OwnerRowFormat of(List<String> lines) {
-        if (TSV.countRows(lines) > 0 || CSV.countRows(lines) + SEMICOLON_CSV.countRows(lines) == 0) {
+        if (TSV.countRows(lines) > 0 || lines.stream().noneMatch(line -> line.contains(",") || line.contains(";"))) {
             return TSV;
         }
-        return SEMICOLON_CSV.countRows(lines) >= CSV.countRows(lines) ? SEMICOLON_CSV : CSV;
+        return SEMICOLON_CSV.countRows(lines) >= Math.max(1, CSV.countRows(lines)) ? SEMICOLON_CSV : CSV;
     }
 
     private long countRows(List<String> lines) {
