@@ -48,7 +48,10 @@ final class BlockReader {
             if (read <= 0) {
                 return block.length() > 0;
             }
-            int end = Newlines.afterLast(block.bytes(), searched, block.length());
+            int end = block.length();
+            while (end > searched && block.bytes()[end - 1] != '\n') {
+                end--;
+            }
             if (end > searched) {
                 savePartialLine(block, end);
                 ended = false;

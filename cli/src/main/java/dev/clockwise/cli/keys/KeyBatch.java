@@ -11,9 +11,7 @@ public final class KeyBatch {
     public static final int MAX_KEYS = 1024;
 
     private byte[] bytes = new byte[0];
-    /** The start offset of each line, plus one extra entry for the start of the following line. */
-    private final int[] starts = new int[MAX_KEYS + 1];
-
+    private final int[] starts = new int[MAX_KEYS];
     private final int[] ends = new int[MAX_KEYS];
 
     private int count;
@@ -24,16 +22,25 @@ public final class KeyBatch {
     int fill(KeyBlock lines, int start) {
         bytes = lines.bytes();
         blockNumber = lines.number();
-        starts[0] = start;
-        count = Newlines.find(bytes, start, lines.length(), starts);
-        if (count < MAX_KEYS && starts[count] < lines.length()) {
-            starts[++count] = lines.length() + 1; // treat an unterminated last line as if it ended with a newline
-        }
         limit = lines.length();
-        for (int i = 0; i < count; i++) {
-            ends[i] = starts[i + 1] - 1;
+        count = 0;
+        int next = start;
+        while (count < MAX_KEYS && next < limit) {
+            int end = indexOfNewline(next);
+            starts[count] = next;
+            ends[count++] = end;
+            next = end + 1;
         }
-        return starts[count];
+        return next;
+    }
+
+    /** Returns the offset of the next newline, or the limit if the last line has none. */
+    private int indexOfNewline(int from) {
+        int index = from;
+        while (index < limit && bytes[index] != '\n') {
+            index++;
+        }
+        return index;
     }
 
     /** Fills the batch with a single key. */

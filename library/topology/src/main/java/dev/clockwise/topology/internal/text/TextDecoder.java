@@ -27,6 +27,8 @@ public final class TextDecoder {
 
     private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
 
+    private static final int BUFFER_BYTES = 1 << 16;
+
     /** Thrown if a line is not text in the file's encoding. */
     public static final class NotTextException extends IOException {
         private static final long serialVersionUID = 1;
@@ -73,7 +75,7 @@ public final class TextDecoder {
 
     /** Returns the content of a gzip stream, or any other stream unchanged. */
     public static BufferedInputStream decompress(InputStream input) throws IOException {
-        BufferedInputStream in = new BufferedInputStream(input);
+        BufferedInputStream in = new BufferedInputStream(input, BUFFER_BYTES);
         in.mark(GZIP_MAGIC.length);
         if (in.read() < 0) {
             return new BufferedInputStream(InputStream.nullInputStream()); // a terminal reports the end only once

@@ -16,7 +16,8 @@ import java.nio.charset.StandardCharsets;
  */
 final class Utf8Stream extends InputStream {
 
-    private static final int BUFFER_BYTES = 1 << 16;
+    /** Small, so that the JDK's decoder is called often enough to be compiled early in a short command. */
+    private static final int BUFFER_BYTES = 1 << 11;
 
     private final InputStream in;
     private final CharsetDecoder decoder;
