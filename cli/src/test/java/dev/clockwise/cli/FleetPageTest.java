@@ -28,6 +28,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +43,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The fleet view in each state, on real servers. With {@code -Dclockwise.screenshots=FOLDER} each state is also checked and saved at
- * 1,300 and 390 pixels, light and dark.
+ * 1,280 and 390 pixels, light and dark.
  */
 @ExtendWith(StateFolder.class)
 @Tag("long")
@@ -97,13 +99,17 @@ class FleetPageTest extends InBrowser {
 
     /** Reads 1,000 keys in a background loop. Unless {@code hotKey} is empty, it gets half of the reads. */
     private void startTraffic(int port, String hotKey) {
+        startTraffic(port, i -> i % 2 == 0 && !hotKey.isEmpty() ? hotKey : "user:" + i % 1000);
+    }
+
+    private void startTraffic(int port, IntFunction<String> keys) {
         AtomicBoolean done = new AtomicBoolean();
         CompletableFuture<Void> trafficTask = CompletableFuture.runAsync(
                 () -> {
                     try (TestClient client = new TestClient(port)) {
                         for (int i = 0; !done.get(); i += 20) {
                             for (int j = i; j < i + 20; j++) {
-                                client.send("GET", j % 2 == 0 && !hotKey.isEmpty() ? hotKey : "user:" + j % 1000);
+                                client.send("GET", keys.apply(j));
                             }
                             for (int j = 0; j < 20; j++) {
                                 client.read();
@@ -133,7 +139,7 @@ class FleetPageTest extends InBrowser {
     }
 
     private void checkWidthsAndThemes(String state) throws IOException {
-        for (int width : List.of(390, 1300)) {
+        for (int width : List.of(390, 1280)) {
             for (String theme : List.of("dark", "light")) {
                 browser.resize(width, 900);
                 browser.emulatePreferences(theme, false);
@@ -170,6 +176,27 @@ class FleetPageTest extends InBrowser {
         return browser.eval(
                         "JSON.stringify([...document.querySelectorAll('.disc, section')].map(e => e.getBoundingClientRect()))")
                 .asString();
+    }
+
+    private int countedKeys() {
+        return texts("td:nth-child(7)").stream()
+                .mapToInt(keys -> keys.matches("[\\d,]+") ? Integer.parseInt(keys.replace(",", "")) : 0)
+                .sum();
+    }
+
+    /** Checks and saves each width and theme, only if screenshots are wanted. */
+    private void capture(String state) throws IOException {
+        if (!SCREENSHOTS.isEmpty()) {
+            checkWidthsAndThemes(state);
+        }
+    }
+
+    private CommandRun status(int exitCode, String options) {
+        return CommandRun.expecting(exitCode, "status --admin " + url + options);
+    }
+
+    private JsonNode statusOfFleet(int exitCode) {
+        return status(exitCode, " --json").json().at("/routers/0/status/clusters/0");
     }
 
     private static String percent(JsonNode share) {
@@ -249,12 +276,7 @@ class FleetPageTest extends InBrowser {
         assertThat(text(".placement")).isEqualTo("This fleet’s placement: slots");
         await(".load b", "×");
         await(".routers", "(this one) version 1");
-        browser.waitUntil(
-                "all keys are counted",
-                () -> texts("td:nth-child(7)").stream()
-                                .mapToInt(keys -> keys.matches("\\d+") ? Integer.parseInt(keys) : 0)
-                                .sum()
-                        == 1000);
+        browser.waitUntil("all keys are counted", () -> countedKeys() == 1000);
         JsonNode balance = run("balance", "-t", file, "--json").json().get("nodes");
         assertThat(texts("td:nth-child(2)"))
                 .isEqualTo(balance.valueStream()
@@ -355,7 +377,7 @@ class FleetPageTest extends InBrowser {
         open("fleet");
         browser.eval("""
                 window.alarms = new Set();
-                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning), tr.down')
+                new MutationObserver(() => document.querySelector('.state:is(.failing, .warning), .remedy .command, tr.down')
                   && alarms.add(document.querySelector('.state').textContent))
                   .observe(document.body, { subtree: true, childList: true, attributes: true });
                 0
@@ -386,8 +408,110 @@ class FleetPageTest extends InBrowser {
         await("thead", "5 nodes");
         await(".state h1", "All is well.");
         await(".history", "5 nodes");
+        assertThat(texts(".history em")).containsExactly("move finished", "move cancelled");
         assertThat(texts("tbody tr")).hasSize(5);
         assertThat(browser.eval("[...alarms]")).isEmpty();
+    }
+
+    @Test
+    void deadFailedAndFinishedMovesAreShownBesideHotKeys() throws Exception {
+        String prefix = "sessions-cache.eu-west-1.internal.example-";
+        fleet.writeTopology(Revision.of(
+                TestFleet.ring(List.of(fleet.startNode(prefix + "blue"), fleet.startNode(prefix + "brown")))));
+        int port = serve("topology: topology.yaml");
+        fill(port, 3000);
+        startTraffic(port, i -> "hot:" + i % 6);
+        open("fleet");
+        await(".hot h2", "6 hot keys");
+        assertThat(texts(".hot li")).hasSize(6);
+        String joiner = prefix + "black";
+        tabTo("input[name=node]");
+        browser.type(joiner);
+        browser.press("Enter");
+        await(".change", "of keys would move");
+        String previewLabel = texts(".flows .badge").get(1);
+        capture("preview");
+        String move = "move -t " + fleet.topologyFile() + " --patience 10 --yes --add " + joiner + " --address "
+                + joiner + "=127.0.0.1:";
+        LocalRedis doomed = fleet.add(LocalRedis.start());
+        String slowMove = move + doomed.port() + " --throttle 20keys/s";
+
+        List<String> command =
+                ClockwiseJvm.command("-Djava.io.tmpdir=" + System.getProperty(OwnTemporaryFolder.PROPERTY));
+        command.addAll(List.of(slowMove.split(" ", -1)));
+        Process mover = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(fleet.folder().resolve("mover.log").toFile())
+                .start();
+        fleet.add((AutoCloseable) mover::destroyForcibly);
+        await(".also", "of keys are moving.");
+        assertThat(statusOfFleet(0).at("/move/state").asString()).isEqualTo("running");
+        capture("running");
+        mover.destroyForcibly();
+        await(".state h1", "A move has stalled.");
+        assertThat(text(".state")).contains(joiner, "A hot key causes", "use the near cache");
+        assertThat(text(".fleet")).doesNotContain("moving");
+        assertThat(status(1, "").text())
+                .startsWith("WARNING: A move has stalled.")
+                .contains("move: stalled", "next: " + text(".remedy code"));
+        assertThat(statusOfFleet(1).at("/move/state").asString()).isEqualTo("stalled");
+        assertLayout();
+        capture("stalled");
+
+        CommandRun.expecting(0, text(".remedy code").replaceFirst("^clockwise ", ""));
+        await(".history em", "move cancelled");
+        CompletableFuture<CommandRun> failingMove = CompletableFuture.supplyAsync(
+                () -> CommandRun.expecting(2, slowMove), task -> new Thread(task).start());
+        browser.await("document.querySelector('.running progress')?.position > 0");
+        doomed.close();
+        failingMove.join();
+        await(".state h1", "The last move failed.");
+        assertThat(text(".also")).contains("A hot key causes");
+        assertThat(texts(".history li").get(0))
+                .contains("move failed", "clockwise move --patience 10 --yes --add " + joiner);
+        assertThat(status(1, "").text())
+                .startsWith("WARNING: The last move failed.")
+                .contains("last move: failed");
+        assertThat(statusOfFleet(1).at("/lastMove/outcome").asString()).isEqualTo("failed");
+        capture("failed");
+
+        CommandRun.expecting(0, move + fleet.add(LocalRedis.start()).port());
+        await(".history em", "move finished");
+        await(".change", "What if");
+        assertThat(text(".state")).contains("A hot key causes").doesNotContain("move");
+        assertThat(texts(".change .problem, .change code")).isEmpty();
+        assertThat(countedKeys()).isEqualTo(3000);
+        assertThat(texts("tbody th")).anyMatch(row -> row.startsWith(previewLabel + " " + joiner));
+        assertThat(status(0, "").text()).contains("last move: finished");
+        capture("finished");
+    }
+
+    @Test
+    void longKeyHasTheOwnerThatTheCommandLineNames() throws Exception {
+        ServedPage page = servePage();
+        Function<String, String> ownerOf =
+                key -> run("owner", "-t", page.topology().toString(), "--json", key)
+                        .json()
+                        .get("owner")
+                        .asString();
+        open("fleet");
+        tabTo(".lookup input");
+        // The second key has the maximum of 65,536 bytes, each of which is percent-encoded.
+        for (String start : List.of("k".repeat(600), "é".repeat(32_767) + "k")) {
+            String key = "0123456789"
+                    .chars()
+                    .mapToObj(digit -> start + (char) digit)
+                    .filter(candidate -> !ownerOf.apply(candidate).equals(ownerOf.apply(start.substring(0, 500))))
+                    .findFirst()
+                    .orElseThrow();
+            browser.eval("document.activeElement.select()");
+            browser.type(key);
+            await(".lookup [role=status]", ownerOf.apply(key));
+        }
+        browser.type("k");
+        await(".lookup .problem", "This key has 65,537 bytes");
+        assertThat(text(".lookup")).doesNotContain("node-");
+        capture("long-key");
     }
 
     @Test
@@ -438,6 +562,7 @@ class FleetPageTest extends InBrowser {
         await(".state h1", "A hot key causes ");
         assertThat(text(".hot"))
                 .contains("use the near cache", namesShown ? "<img src onerror>\\u202esecret" : "hidden (");
+        assertThat(text(".hot").contains("--show-keys")).isEqualTo(!namesShown);
         assertThat(browser.eval("fetch('page/fleet').then(answer => answer.text())")
                         .asString()
                         .contains("secret"))
@@ -498,7 +623,16 @@ class FleetPageTest extends InBrowser {
         browser.press("End");
         await(".state h1", "lost is down. 100.0 % of keys fail.");
 
-        page.restartAdmin(() -> await(".state h1", "This router does not answer."), null);
+        tabTo(".lookup input");
+        browser.type("user:42");
+        await(".lookup", "lost");
+        page.restartAdmin(
+                () -> {
+                    await(".state h1", "This router does not answer.");
+                    assertThat(text(".lookup")).doesNotContain("lost");
+                },
+                null);
+        tabTo(".state select");
         await(".state h1", "lost is down.");
 
         // The request that fails is now that of the selector, not that of the periodic poll.
@@ -546,6 +680,10 @@ class FleetPageTest extends InBrowser {
         browser.type("node-5");
         browser.press("Enter");
         await(".change", "of keys would move");
+        browser.type("0");
+        assertThat(texts(".change code"))
+                .as("the command for the previous input")
+                .isEmpty();
         tabTo(".lookup input");
         browser.type("user:42");
         await(".lookup [role=status]", "node-");

@@ -534,6 +534,8 @@ class IntoClusterTest {
                 .containsPattern("clockwise_move_slots_planned\\S+ 390")
                 .containsPattern("clockwise_move_running\\S+ 1"));
         assertThat(get(admin, "/page/fleet")).contains("of keys are moving");
+        assertThat(run(0, "status --json --admin " + admin.url()))
+                .contains("\"move\":{\"state\":\"running\"", "\"total\":390");
         assertThat(slotMove.join()).contains("To undo: clockwise move" + topology);
         await().until(() -> router.fleet()
                         .table()

@@ -3,12 +3,17 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.clockwise.server.admin.status.FleetStatus;
+import dev.clockwise.server.admin.status.Headline;
+import dev.clockwise.server.admin.status.HealthHeadlines;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.Resources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The advice that {@code clockwise status} derives from fixed {@code /status} responses. */
+/** The advice that {@code clockwise status} combines from fixed {@code /status} responses. */
 class StatusAdviceTest {
 
     private static final String REFUSED = "Connection refused";
@@ -193,6 +199,34 @@ class StatusAdviceTest {
         assertThat(commands(serve(failoverResponse(REFUSED), otherFleet))).containsExactly(REPLACE_COMMAND);
     }
 
+    @Test
+    void moveOfRelease14IsShownWithoutAStateAndItsFieldsAreNotAddedTo() throws IOException {
+        Response response = new Response();
+        response.fleet
+                .putObject("move")
+                .put("step", "copy")
+                .put("done", 1)
+                .put("total", 2)
+                .putArray("joining");
+        String admin = serve(response);
+
+        assertThat(CommandRun.expecting(0, "status --admin " + admin).text())
+                .contains("move: step copy, 1 of about 2 keys");
+        assertThat(CommandRun.expecting(0, "status --json --admin " + admin)
+                        .json()
+                        .at("/routers/0/status/clusters/0"))
+                .isEqualTo(response.fleet);
+    }
+
+    @Test
+    void jsonOfAnotherServiceIsAnError() throws IOException {
+        for (String body : List.of("{}", "[]", "null", "<html>", "{\"clusters\": 1}", "{\"clusters\": [{}]}")) {
+            assertThat(CommandRun.expecting(2, "status --admin " + serve(body)).err())
+                    .as(body)
+                    .contains("check that this is a router's admin port");
+        }
+    }
+
     private static Response failoverResponse(String reason) {
         return new Response().down("a", "out-of-sync", reason);
     }
@@ -223,22 +257,26 @@ class StatusAdviceTest {
         List<String> urls = new ArrayList<>();
         for (Response response : responses) {
             ObjectNode root = JsonMapper.shared().createObjectNode();
-            root.putArray("clusters").add(response.fleet);
-            byte[] body = JsonMapper.shared().writeValueAsBytes(root);
-            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-            server.createContext("/status", exchange -> {
-                exchange.sendResponseHeaders(200, body.length);
-                exchange.getResponseBody().write(body);
-                exchange.close();
-            });
-            server.start();
-            resources.add((AutoCloseable) () -> server.stop(0));
-            urls.add("http://127.0.0.1:" + server.getAddress().getPort());
+            root.putArray("clusters").add(response.withHeadlines());
+            urls.add(serve(root.toString()));
         }
         return String.join(",", urls);
     }
 
-    /** One router's report on three replicated nodes. Its headline is unsafe, and must not become advice. */
+    private String serve(String text) throws IOException {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/status", exchange -> {
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.start();
+        resources.add((AutoCloseable) () -> server.stop(0));
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** One router's report on three replicated nodes. It has only the fields of release 1.4. */
     private static final class Response {
         final ObjectNode fleet = (ObjectNode) JsonMapper.shared().readTree("""
                 {"cluster": "cache", "backend": "replicated", "version": 7,
@@ -247,8 +285,8 @@ class StatusAdviceTest {
                  "placement": "ring", "placementFingerprint": "0", "hashTag": null, "databases": 1,
                  "health": {"state": "healthy", "readableShare": 1, "writableShare": 1, "method": "exact",
                             "problems": []},
-                 "headlines": [{"level": "warning", "kind": "down", "title": "Down.", "text": "Restart it.",
-                                "since": null, "command": "clockwise plan --apply"}],
+                 "headlines": [{"level": "well", "kind": "well", "title": "All is well.", "text": "", "since": null,
+                                "command": ""}],
                  "nodes": [], "routers": [], "move": null, "refills": [], "rejectionHistory": []}
                 """);
 
@@ -273,6 +311,17 @@ class StatusAdviceTest {
             }
         }
 
+        /** Returns the report with the headlines that a router derives from it. */
+        ObjectNode withHeadlines() {
+            List<Headline> headlines = HealthHeadlines.of(Json.read(fleet.toString(), FleetStatus.class));
+            ObjectNode report = fleet.deepCopy();
+            if (!headlines.isEmpty()) {
+                ArrayNode list = report.putArray("headlines");
+                headlines.forEach(headline -> list.add(JsonMapper.shared().readTree(Json.toText(headline))));
+            }
+            return report;
+        }
+
         Response with(String field, String value) {
             fleet.put(field, value);
             return this;
@@ -295,6 +344,8 @@ class StatusAdviceTest {
         Response problem(String cause, @Nullable String node, String detail, double share) {
             fleet.withObject("/health")
                     .put("state", "degraded")
+                    .put("readableShare", fleet.at("/health/readableShare").asDouble() - share)
+                    .put("writableShare", fleet.at("/health/writableShare").asDouble() - share)
                     .withArray("problems")
                     .addObject()
                     .put("cause", cause)

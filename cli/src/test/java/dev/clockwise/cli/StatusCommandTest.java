@@ -117,7 +117,7 @@ class StatusCommandTest {
                 file,
                 TopologyDocument.write(
                         currentRevision.thenCopying(currentRevision.topology().minus("b")), DocumentFormat.YAML));
-        awaitLine(watch, "move: step copy");
+        awaitLine(watch, "move: stalled, step copy");
         up.toHandle().destroy();
         awaitLine(watch, "could not query");
         awaitLine(watch, "could not query");

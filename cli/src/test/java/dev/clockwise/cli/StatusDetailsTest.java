@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
+import dev.clockwise.mover.move.Step;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
@@ -35,6 +36,12 @@ class StatusDetailsTest {
 
     private final FleetOperator operator = new FleetOperator(fleet);
 
+    private static JsonNode statusJson(ServedRouter router) {
+        return CommandRun.expecting(0, "status --json --admin " + router.admin().url())
+                .json()
+                .at("/routers/0/status/clusters/0");
+    }
+
     private static String status(ServedRouter router) {
         return CommandRun.of("status", "--admin", router.admin().url()).text();
     }
@@ -55,9 +62,9 @@ class StatusDetailsTest {
                 client.call("GET job:" + i);
             }
             JsonNode nodes = router.json("/page/fleet").get("nodes");
-            assertThat(nodes.at("/0/times").isNull()).isTrue();
-            assertThat(nodes.at("/1/times").asDouble(0)).isBetween(0.8, 1.2);
-            assertThat(nodes.findValuesAsString("trouble")).containsOnly("0");
+            assertThat(nodes.at("/0/loadRatio").isNull()).isTrue();
+            assertThat(nodes.at("/1/loadRatio").asDouble(0)).isBetween(0.8, 1.2);
+            assertThat(nodes.findValuesAsString("severity")).containsOnly("0");
         });
     }
 
@@ -95,6 +102,7 @@ class StatusDetailsTest {
         });
         String status = status(router);
         String json = router.get("/page/fleet").body() + router.get("/status").body();
+        assertThat(statusJson(router).at("/move/state").asString()).isEqualTo("running");
         operator.run(0, "move --cancel --patience 10");
 
         long planned = move.join().json().at("/preflight/keys").asLong();
@@ -103,6 +111,20 @@ class StatusDetailsTest {
                 .containsPattern("\nc +joining .* redis://" + server)
                 .contains(" of about " + Formatting.count(planned) + " keys", "c is joining.");
         assertThat(status + json).doesNotContain("s3cret");
+        eventually(() -> assertThat(statusJson(router).at("/lastMove/outcome").asString(""))
+                .isEqualTo("cancelled"));
+    }
+
+    @Test
+    void leavingNodeOfAnAbandonedMoveIsMarked() throws Exception {
+        operator.startNodes(2, 1);
+        operator.killMove("--remove b", Step.COPY, topology -> topology.minus("b"));
+        ServedRouter router = operator.startRouter();
+
+        eventually(() -> assertThat(status(router))
+                .startsWith("WARNING: A move has stalled.")
+                .containsPattern("\nb +up, leaving ")
+                .contains("b is leaving."));
     }
 
     @Test

@@ -198,7 +198,11 @@ class UpEmbeddedTest {
 
             ProcessHandle.of(pid).orElseThrow().destroyForcibly();
             assertThat(nextLine(up, "traffic on 4 nodes (1 down), ")).contains(" 0 stale values");
-            assertThat(CommandRun.expecting(1, status).text()).contains("node-1 is down. 24.7 % of keys are rerouted.");
+            assertThat(CommandRun.expecting(1, status).text())
+                    .contains(
+                            "node-1 is down. 24.7 % of keys are rerouted.",
+                            "next: clockwise " + replace.replace("plan", "plan -t " + file))
+                    .doesNotContain("Start the server");
             assertThat(client.call("GET " + key)).isEqualTo("$-1\r\n");
             assertThat(client.call("SET " + key + " 2")).isEqualTo("+OK\r\n");
             try (TestClient next =

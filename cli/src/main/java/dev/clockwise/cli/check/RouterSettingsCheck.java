@@ -1,17 +1,16 @@
 package dev.clockwise.cli.check;
 
-import static dev.clockwise.server.admin.status.JsonFields.items;
-import static dev.clockwise.server.admin.status.JsonFields.text;
-
 import dev.clockwise.Placement;
 import dev.clockwise.cli.load.AdminOption;
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.document.Value.Mapping;
+import dev.clockwise.server.admin.status.FleetStatus;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.internal.json.RedactedAddress;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a topology against the settings of its routers: those in {@code --admin}, or else the local ones. */
@@ -29,7 +28,10 @@ final class RouterSettingsCheck {
                 : location == null ? List.of() : RouterRegistration.findAdminUrls(location);
         for (String url : urls) {
             try {
-                if (admin.get(url, "/status", (status, body) -> splitsWithoutTag(status, placement))) {
+                if (admin.get(
+                        url,
+                        "/status",
+                        body -> splitsWithoutTag(Json.read(body, FleetStatus.Reply.class), placement))) {
                     return List.of(new CheckFinding(
                             FindingName.SPLIT_WITHOUT_TAG,
                             "the router at " + url + " splits transactions: one on {u}a and {u}b can be half applied",
@@ -44,15 +46,15 @@ final class RouterSettingsCheck {
         return List.of();
     }
 
-    private static boolean splitsWithoutTag(Mapping status, Placement placement) {
-        return items(status, "clusters").stream()
-                .filter(fleet -> items(fleet, "nodes").stream()
+    private static boolean splitsWithoutTag(FleetStatus.Reply status, Placement placement) {
+        return status.clusters().stream()
+                .filter(fleet -> fleet.nodes().stream()
                         .anyMatch(node -> placement
                                 .topology()
-                                .node(text(node, "id"))
-                                .filter(own -> text(node, "address").equals(RedactedAddress.of(own)))
+                                .node(node.id())
+                                .filter(own -> Objects.equals(node.address(), RedactedAddress.of(own)))
                                 .isPresent()))
-                .flatMap(fleet -> items(fleet, "headlines").stream())
-                .anyMatch(headline -> text(headline, "kind").equals(FindingName.SPLIT_WITHOUT_TAG.toString()));
+                .flatMap(fleet -> fleet.headlines().stream())
+                .anyMatch(headline -> headline.kind().equals(FindingName.SPLIT_WITHOUT_TAG.toString()));
     }
 }

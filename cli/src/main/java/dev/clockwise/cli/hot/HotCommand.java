@@ -2,10 +2,10 @@ package dev.clockwise.cli.hot;
 
 import dev.clockwise.cli.load.AdminOption;
 import dev.clockwise.cli.load.HotReport;
-import dev.clockwise.cli.load.RouterLoad;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.admin.status.RouterLoad;
+import dev.clockwise.server.json.Json;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +68,7 @@ public final class HotCommand implements Callable<Integer> {
 
     private void print(HotReport report) {
         if (json) {
-            Json.write(terminal.out(), out -> HotJson.write(report, out));
+            Json.write(terminal.out(), report);
         } else {
             HotText.print(report, terminal);
         }

@@ -1,10 +1,10 @@
 package dev.clockwise.cli.hot;
 
-import dev.clockwise.cli.load.BusyKey;
 import dev.clockwise.cli.load.HotReport;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
+import dev.clockwise.server.admin.status.BusyKey;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.time.Instant;
 import java.util.List;
@@ -18,8 +18,7 @@ final class HotText {
         List<BusyKey> hot = report.hotKeys();
         terminal.println(
                 Styled.bold(hot.isEmpty() ? "no hot keys" : Formatting.plural(hot.size(), "hot key")),
-                " on " + Formatting.plural(report.routerCount(), "router")
-                        + " (sampled over 10 seconds; SENT/S is exact)");
+                " on " + Formatting.plural(report.routers(), "router") + " (sampled over 10 seconds; SENT/S is exact)");
         if (!report.keys().isEmpty()) {
             terminal.println();
             keyTable(report).print(terminal);
@@ -34,7 +33,7 @@ final class HotText {
             terminal.println();
         }
         hot.forEach(key -> terminal.println(Styled.bold(key.displayName()), ": " + remedy(key)));
-        if (hot.stream().anyMatch(key -> !key.cached() && key.reads() > key.writes())) {
+        if (hot.stream().anyMatch(key -> !key.cached() && key.readsPerSecond() > key.writesPerSecond())) {
             terminal.println(
                     "if the fleet has replicas and no read policy yet, a policy can spread a key's reads over its copies (use clockwise up --read-from any, or add \"readPolicy: { from: any }\" to the server document)");
         }
@@ -47,9 +46,9 @@ final class HotText {
             table.addRow(
                     key.displayName(),
                     key.node(),
-                    formatRate(key.reads()),
-                    formatRate(key.writes()),
-                    Formatting.percent(key.shareOfNodeLoad()),
+                    formatRate(key.readsPerSecond()),
+                    formatRate(key.writesPerSecond()),
+                    Formatting.percent(key.partOfNode()),
                     since == null ? "-" : since.toString());
         }
         boolean namesHidden = report.keys().stream().anyMatch(key -> key.name() == null);

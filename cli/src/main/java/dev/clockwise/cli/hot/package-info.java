@@ -1,6 +1,6 @@
 /**
  * The {@code hot} subcommand. {@code AdminOption} fetches a {@code RouterLoad} from each router, {@code HotReport}
- * aggregates them, and {@code HotText} or {@code HotJson} renders the result.
+ * aggregates them, and {@code HotText} renders the result.
  */
 @NullMarked
 package dev.clockwise.cli.hot;

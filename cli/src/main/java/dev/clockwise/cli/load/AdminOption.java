@@ -2,10 +2,8 @@ package dev.clockwise.cli.load;
 
 import dev.clockwise.cli.options.RouterRegistration;
 import dev.clockwise.cli.terminal.CliException;
-import dev.clockwise.topology.document.DocumentException;
-import dev.clockwise.topology.document.DocumentFormat;
-import dev.clockwise.topology.internal.document.ForeignDocument;
-import dev.clockwise.topology.internal.document.Value.Mapping;
+import dev.clockwise.server.admin.status.RouterLoad;
+import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.topology.internal.tls.PemPair;
 import java.io.IOException;
@@ -21,9 +19,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.Objects;
+import java.util.function.Function;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -63,6 +61,12 @@ public final class AdminOption {
 
     private @Nullable List<String> loadUrls;
 
+    private record ErrorReply(String error) {
+        ErrorReply {
+            Objects.requireNonNull(error);
+        }
+    }
+
     /** Returns whether {@code --admin} was specified. */
     public boolean isGiven() {
         return adminUrls != null;
@@ -96,16 +100,17 @@ public final class AdminOption {
             }
         }
         return loadUrls.stream()
-                .map(adminUrl -> get(adminUrl, "/hot?limit=100", (response, body) -> readLoad(adminUrl, response)))
+                .map(adminUrl -> get(adminUrl, "/hot?limit=100", body -> readLoad(adminUrl, body)))
                 .toList();
     }
 
-    private static RouterLoad readLoad(String adminUrl, Mapping response) {
-        if (!response.require("the response", "detect").truth("detect")) {
+    private static RouterLoad readLoad(String adminUrl, String body) {
+        RouterLoad load = Json.read(body, RouterLoad.class);
+        if (!load.detect()) {
             throw new CliException("hot key detection is disabled on " + adminUrl
                     + ": remove \"detect: false\" from its server document");
         }
-        return RouterLoad.of(response);
+        return load;
     }
 
     private static String normalizeUrl(String argument) {
@@ -117,8 +122,8 @@ public final class AdminOption {
         return url;
     }
 
-    /** Sends a GET request to an admin endpoint. {@code reader} receives the response both parsed and as text. */
-    public <T> T get(String adminUrl, String path, BiFunction<Mapping, String, T> reader) {
+    /** Sends a GET request to an admin endpoint. {@code reader} binds the JSON of a successful response. */
+    public <T> T get(String adminUrl, String path, Function<String, T> reader) {
         try {
             HttpURLConnection connection = open(adminUrl, path);
             int status = connection.getResponseCode();
@@ -143,13 +148,10 @@ public final class AdminOption {
         }
     }
 
-    private static <T> T parseResponse(
-            String adminUrl, int status, String body, BiFunction<Mapping, String, T> reader) {
+    private static <T> T parseResponse(String adminUrl, int status, String body, Function<String, T> reader) {
         try {
-            Mapping response =
-                    ForeignDocument.parse(body, adminUrl, DocumentFormat.JSON).mapping("the response");
             if (status != HttpURLConnection.HTTP_OK) {
-                String error = response.require("the response", "error").text("error");
+                String error = Json.read(body, ErrorReply.class).error();
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
                     throw new CliException(
                             adminUrl
@@ -158,8 +160,8 @@ public final class AdminOption {
                 throw new CliException(adminUrl + " returned status " + status + ": "
                         + Formatting.abbreviateMessage(error, 300).replace("cluster=NAME", "--cluster NAME"));
             }
-            return reader.apply(response, body);
-        } catch (DocumentException | DateTimeParseException | NumberFormatException e) {
+            return reader.apply(body);
+        } catch (IllegalArgumentException e) {
             throw new CliException(
                     "unexpected response from " + adminUrl + " (status " + status
                             + "): check that this is a router's admin port",

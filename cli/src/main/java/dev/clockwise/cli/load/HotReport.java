@@ -1,5 +1,7 @@
 package dev.clockwise.cli.load;
 
+import dev.clockwise.server.admin.status.BusyKey;
+import dev.clockwise.server.admin.status.RouterLoad;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -10,12 +12,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Node and key load, aggregated over several routers.
+ * Node and key load, aggregated over several routers. This is also the output of {@code hot --json}.
  *
- * @param routerCount the number of routers queried
+ * @param routers the number of routers queried
  * @param keys the ten busiest keys plus all hot keys, busiest first
  */
-public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> keys) {
+public record HotReport(int routers, List<NodeLoad> nodes, List<BusyKey> keys) {
 
     private static final int TOP_KEYS = 10;
 
@@ -33,12 +35,12 @@ public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> key
         for (int i = 0; i < after.size(); i++) {
             RouterLoad first = before.get(i);
             RouterLoad last = after.get(i);
-            last.rates()
-                    .forEach((id, rate) -> nodes.merge(
-                            id,
-                            new NodeLoad(id, rate, sentRate(id, first, last)),
+            last.nodes()
+                    .forEach(node -> nodes.merge(
+                            node.id(),
+                            new NodeLoad(node.id(), node.commandsPerSecond(), sentRate(node, first, last.time())),
                             (a, b) -> new NodeLoad(
-                                    id,
+                                    a.id(),
                                     a.commandsPerSecond() + b.commandsPerSecond(),
                                     a.sentPerSecond() + b.sentPerSecond())));
         }
@@ -58,9 +60,10 @@ public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> key
                         .toList());
     }
 
-    private static double sentRate(String node, RouterLoad first, RouterLoad last) {
-        double requests = last.sent().getOrDefault(node, 0.0) - first.sent().getOrDefault(node, 0.0);
-        long millis = Duration.between(first.time(), last.time()).toMillis();
+    private static double sentRate(RouterLoad.NodeLoad node, RouterLoad first, Instant now) {
+        double requests = node.sent()
+                - first.node(node.id()).map(RouterLoad.NodeLoad::sent).orElse(0L);
+        long millis = Duration.between(first.time(), now).toMillis();
         return requests <= 0 || millis <= 0 ? 0 : 1000 * requests / millis;
     }
 
@@ -77,8 +80,8 @@ public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> key
                 routerLoads.stream().flatMap(router -> find(digest, router)).toList();
         BusyKey named =
                 reports.stream().filter(key -> key.name() != null).findFirst().orElse(reports.get(0));
-        double reads = reports.stream().mapToDouble(BusyKey::reads).sum();
-        double writes = reports.stream().mapToDouble(BusyKey::writes).sum();
+        double reads = reports.stream().mapToDouble(BusyKey::readsPerSecond).sum();
+        double writes = reports.stream().mapToDouble(BusyKey::writesPerSecond).sum();
         double nodeRate = routerLoads.stream()
                 .mapToDouble(router -> nodeRate(named, router))
                 .sum();
@@ -88,10 +91,12 @@ public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> key
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         return new BusyKey(
-                named.name(),
-                named.length(),
+                named.key(),
+                named.keyBase64(),
+                named.keyLength(),
                 digest,
                 named.node(),
+                reads + writes,
                 reads,
                 writes,
                 nodeRate == 0 ? 0 : Math.min(1, (reads + writes) / nodeRate),
@@ -106,10 +111,12 @@ public record HotReport(int routerCount, List<NodeLoad> nodes, List<BusyKey> key
     /** Returns the load of the key's node on one router, over the same period in which that router measured the key. */
     private static double nodeRate(BusyKey key, RouterLoad router) {
         return find(key.digest(), router)
-                .filter(reported -> reported.shareOfNodeLoad() > 0)
-                .mapToDouble(reported -> reported.commandsPerSecond() / reported.shareOfNodeLoad())
+                .filter(reported -> reported.partOfNode() > 0)
+                .mapToDouble(reported -> reported.commandsPerSecond() / reported.partOfNode())
                 .findFirst()
-                .orElse(router.rates().getOrDefault(key.node(), 0.0));
+                .orElseGet(() -> router.node(key.node())
+                        .map(RouterLoad.NodeLoad::commandsPerSecond)
+                        .orElse(0.0));
     }
 
     public List<BusyKey> hotKeys() {

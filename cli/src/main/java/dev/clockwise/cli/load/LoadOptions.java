@@ -6,6 +6,8 @@ import dev.clockwise.cli.options.NumericOptions;
 import dev.clockwise.cli.terminal.BusyIndicator;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
+import dev.clockwise.server.admin.status.BusyKey;
+import dev.clockwise.server.admin.status.RouterLoad;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,13 +94,13 @@ public final class LoadOptions {
     private static void requireSameNodes(List<RouterLoad> routers, Topology topology) {
         Set<String> ids = topology.nodes().stream().map(Node::id).collect(Collectors.toSet());
         for (RouterLoad router : routers) {
-            if (!router.sent().keySet().equals(ids)) {
+            List<String> served =
+                    router.nodes().stream().map(RouterLoad.NodeLoad::id).toList();
+            if (!Set.copyOf(served).equals(ids)) {
                 throw new CliException("a router's nodes ("
                         + Formatting.list(
-                                router.sent().keySet().stream()
-                                        .map(Formatting::quoted)
-                                        .toList(),
-                                3) + ") do not match this topology: specify the topology that the routers serve");
+                                served.stream().map(Formatting::quoted).toList(), 3)
+                        + ") do not match this topology: specify the topology that the routers serve");
             }
         }
     }

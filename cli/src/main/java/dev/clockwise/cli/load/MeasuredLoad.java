@@ -4,6 +4,7 @@ import dev.clockwise.Balance;
 import dev.clockwise.Flow;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
+import dev.clockwise.server.admin.status.BusyKey;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ public record MeasuredLoad(Map<String, Double> ratesByNode, List<BusyKey> hotKey
         Map<String, Double> expected = new HashMap<>(ratesByNode);
         for (BusyKey key : hotKeys) {
             byte[] name = key.name();
-            if (name != null && name.length == key.length()) {
+            if (name != null && key.hasCompleteName()) {
                 // The key's rate is sampled, so it can exceed the node's exact rate.
                 double rate = Math.min(key.commandsPerSecond(), uniformLoad.getOrDefault(key.node(), 0.0));
                 uniformLoad.merge(key.node(), -rate, Double::sum);

@@ -1,14 +1,10 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.server.admin.status.JsonFields.isNull;
-import static dev.clockwise.server.admin.status.JsonFields.items;
-import static dev.clockwise.server.admin.status.JsonFields.number;
-import static dev.clockwise.server.admin.status.JsonFields.text;
-
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
-import dev.clockwise.topology.internal.document.Value.Mapping;
+import dev.clockwise.server.admin.status.FleetStatus;
+import dev.clockwise.server.admin.status.RehearsalReport;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.List;
 import java.util.Locale;
@@ -19,43 +15,44 @@ final class RehearsalText {
 
     private RehearsalText() {}
 
-    static void print(Terminal terminal, Mapping cluster) {
-        if (!(cluster.find("rehearsal") instanceof Mapping rehearsal)) {
+    static void print(Terminal terminal, FleetStatus cluster) {
+        RehearsalReport rehearsal = cluster.rehearsal();
+        if (rehearsal == null) {
             return;
         }
-        List<Mapping> failures = items(rehearsal, "failures");
-        boolean checked = !isNull(rehearsal, "since");
+        List<RehearsalReport.Failure> failures = rehearsal.failures();
+        boolean checked = rehearsal.since() != null;
         terminal.println();
         terminal.println("rehearsal: "
-                + (checked ? "traffic checked since " + text(rehearsal, "since") : "no traffic has been checked")
+                + (checked ? "traffic checked since " + rehearsal.since() : "no traffic has been checked")
                 + (!failures.isEmpty()
                         ? "; on several nodes, these commands would fail:"
                         : checked ? "; no command would fail on several nodes" : ""));
         if (!failures.isEmpty()) {
             printFailures(terminal, failures);
         }
-        if (!isNull(rehearsal, "warning")) {
-            terminal.println(Styled.warning("warning: " + text(rehearsal, "warning")));
+        if (rehearsal.warning() != null) {
+            terminal.println(Styled.warning("warning: " + rehearsal.warning()));
         }
-        if (!text(rehearsal, "unshardCommand").isEmpty()) {
-            terminal.println("To keep their keys together: " + text(rehearsal, "unshardCommand"));
+        if (!rehearsal.unshardCommand().isEmpty()) {
+            terminal.println("To keep their keys together: " + rehearsal.unshardCommand());
         }
-        if (failures.stream().anyMatch(failure -> text(failure, "resolvable").equals("false"))) {
+        if (failures.stream().anyMatch(failure -> !failure.resolvable())) {
             terminal.println(
                     "Unsharding a prefix does not help every command: see docs/reference/rehearsal.md#remedies");
         }
     }
 
-    private static void printFailures(Terminal terminal, List<Mapping> failures) {
+    private static void printFailures(Terminal terminal, List<RehearsalReport.Failure> failures) {
         TextTable table = new TextTable("COMMAND", "KEYS", "WOULD BE", ">COUNT", "LAST");
         failures.stream()
                 .limit(MAX_FAILURES)
                 .forEach(failure -> table.addRow(
-                        text(failure, "command").toUpperCase(Locale.ROOT),
-                        text(failure, "example"),
-                        text(failure, "outcome").equals("split") ? "split" : "refused",
-                        Formatting.count((long) number(failure, "count")),
-                        text(failure, "lastAt")));
+                        failure.command().toUpperCase(Locale.ROOT),
+                        failure.example(),
+                        failure.outcome().equals("split") ? "split" : "refused",
+                        Formatting.count(failure.count()),
+                        failure.lastAt().toString()));
         table.print(terminal);
         if (failures.size() > MAX_FAILURES) {
             terminal.println("use --json to list " + (failures.size() - MAX_FAILURES) + " more");

@@ -1,11 +1,8 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.server.admin.status.JsonFields.items;
-import static dev.clockwise.server.admin.status.JsonFields.number;
-import static dev.clockwise.server.admin.status.JsonFields.text;
-
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.document.Value.Mapping;
+import dev.clockwise.server.admin.status.FleetStatus;
+import dev.clockwise.server.admin.status.RejectionReport;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.Comparator;
 import java.util.List;
@@ -17,38 +14,35 @@ final class RejectionText {
 
     private RejectionText() {}
 
-    static void print(Terminal terminal, Mapping cluster) {
-        List<Mapping> all = items(cluster, "rejectionHistory");
-        List<Mapping> outages = withSeverity(all, "outage")
-                .sorted(Comparator.comparingDouble(rejection -> number(rejection, "secondsAgo")))
+    static void print(Terminal terminal, FleetStatus cluster) {
+        List<RejectionReport> all = cluster.rejectionHistory();
+        List<RejectionReport> outages = withSeverity(all, "outage")
+                .sorted(Comparator.comparingLong(RejectionReport::secondsAgo))
                 .toList();
         Stream.concat(withSeverity(all, "warning"), outages.stream().limit(MAX_OUTAGES))
                 .forEach(rejection -> printOne(terminal, rejection));
         if (outages.size() > MAX_OUTAGES) {
             terminal.println("use --json to list " + (outages.size() - MAX_OUTAGES) + " more");
         }
-        if (cluster.find("scriptNotices") != null) { // a router of an earlier release has none
-            items(cluster, "scriptNotices").forEach(notice -> printOne(terminal, notice));
-        }
+        cluster.scriptNotices().forEach(notice -> printOne(terminal, notice));
     }
 
-    private static Stream<Mapping> withSeverity(List<Mapping> rejections, String severity) {
-        return rejections.stream()
-                .filter(rejection -> text(rejection, "severity").equals(severity));
+    private static Stream<RejectionReport> withSeverity(List<RejectionReport> rejections, String severity) {
+        return rejections.stream().filter(rejection -> rejection.severity().equals(severity));
     }
 
-    private static void printOne(Terminal terminal, Mapping rejection) {
-        long seconds = (long) number(rejection, "secondsAgo");
-        boolean isOld = text(rejection, "recent").equals("false");
+    private static void printOne(Terminal terminal, RejectionReport rejection) {
+        long seconds = rejection.secondsAgo();
+        boolean isOld = !rejection.recent();
         terminal.println();
-        terminal.println((text(rejection, "severity").equals("notice") ? "served: " : "rejected: ")
-                + text(rejection, "command") + " (" + text(rejection, "reason") + "), "
-                + Formatting.count((long) number(rejection, "count")) + " in total, last "
-                + (isOld ? "at " + text(rejection, "lastAt") : seconds + " s ago"));
-        if (isOld && text(rejection, "severity").equals("outage")) {
+        terminal.println((rejection.severity().equals("notice") ? "served: " : "rejected: ")
+                + rejection.command() + " (" + rejection.reason() + "), "
+                + Formatting.count(rejection.count()) + " in total, last "
+                + (isOld ? "at " + rejection.lastAt() : seconds + " s ago"));
+        if (isOld && rejection.severity().equals("outage")) {
             return;
         }
-        terminal.println("  example from " + text(rejection, "client") + ": " + text(rejection, "example"));
-        terminal.println("  remedy: " + text(rejection, "remedy"));
+        terminal.println("  example from " + rejection.client() + ": " + rejection.example());
+        terminal.println("  remedy: " + rejection.remedy());
     }
 }

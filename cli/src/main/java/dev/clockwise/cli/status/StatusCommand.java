@@ -1,13 +1,12 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.server.admin.status.JsonFields.items;
-
 import dev.clockwise.cli.load.AdminOption;
 import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.ExitCodes;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.admin.status.FleetStatus;
+import dev.clockwise.server.json.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -32,7 +31,8 @@ import picocli.CommandLine.Option;
             "  clockwise status --watch",
             "  clockwise status --admin https://router-1:7070,https://router-2:7070",
             "",
-            "Exit codes: 0 if healthy; 1 if a router reports a problem, has rejected commands, finds keys in unserved databases or disagrees with another; 2 if a router"
+            "Exit codes: 0 if healthy; 1 if a router reports a problem, has rejected commands, finds keys in unserved"
+                    + " databases, sees a stalled or recently failed move, or disagrees with another; 2 if a router"
                     + " could not be queried. See docs/guides/monitoring.md."
         })
 public final class StatusCommand implements Callable<Integer> {
@@ -50,17 +50,21 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON, one report per line.")
     private boolean json;
 
-    /** One router's response, both parsed and as raw JSON, or the error if the request failed. */
-    private record RouterStatus(
-            String adminUrl,
-            List<FleetReport> clusters,
-            String body,
-            @Nullable String error) {
+    private record Output(boolean healthy, List<RouterOutput> routers, List<Advice> advice) {}
+
+    private record RouterOutput(
+            String admin, @Nullable String error, @Nullable UnchangedReply status) {}
+
+    /** A response with exactly the fields that the router's release has. */
+    private record UnchangedReply(List<Object> clusters) {}
+
+    /** One router's reports, and its response or error for the JSON output. */
+    private record RouterStatus(List<FleetReport> clusters, RouterOutput output) {
 
         int exitCode(List<FleetReport> all) {
             boolean healthy =
                     clusters.stream().allMatch(cluster -> cluster.state(all).equals("healthy"));
-            return error != null ? ExitCodes.ERROR : healthy ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
+            return output.error() != null ? ExitCodes.ERROR : healthy ? ExitCodes.OK : ExitCodes.PROBLEM_FOUND;
         }
     }
 
@@ -79,7 +83,12 @@ public final class StatusCommand implements Callable<Integer> {
                     .max()
                     .orElseThrow();
             Runnable print = json
-                    ? () -> Json.write(terminal.out(), out -> write(routers, exitCode, out))
+                    ? () -> Json.write(
+                            terminal.out(),
+                            new Output(
+                                    exitCode == ExitCodes.OK,
+                                    routers.stream().map(RouterStatus::output).toList(),
+                                    adviceFor(routers)))
                     : () -> printText(routers);
             if (!watch) {
                 terminal.printIgnoringBrokenPipe(print);
@@ -99,16 +108,14 @@ public final class StatusCommand implements Callable<Integer> {
             return adminOption.get(
                     adminUrl,
                     "/status",
-                    (response, body) -> new RouterStatus(
-                            adminUrl,
-                            items(response, "clusters").stream()
-                                    .map(cluster -> FleetReport.parse(adminUrl, cluster))
+                    body -> new RouterStatus(
+                            Json.read(body, FleetStatus.Reply.class).clusters().stream()
+                                    .map(status -> new FleetReport(adminUrl, status))
                                     .toList(),
-                            body.strip(),
-                            null));
+                            new RouterOutput(adminUrl, null, Json.read(body, UnchangedReply.class))));
         } catch (CliException e) {
             terminal.printErr("clockwise status: " + e.getMessage());
-            return new RouterStatus(adminUrl, List.of(), "null", String.valueOf(e.getMessage()));
+            return new RouterStatus(List.of(), new RouterOutput(adminUrl, String.valueOf(e.getMessage()), null));
         }
     }
 
@@ -120,8 +127,9 @@ public final class StatusCommand implements Callable<Integer> {
         return Advice.of(
                 reportsOf(routers),
                 routers.stream()
+                        .map(RouterStatus::output)
                         .filter(router -> router.error() != null)
-                        .map(RouterStatus::adminUrl)
+                        .map(RouterOutput::admin)
                         .toList());
     }
 
@@ -130,27 +138,8 @@ public final class StatusCommand implements Callable<Integer> {
         StatusText text = new StatusText(terminal);
         List<FleetReport> all = reportsOf(routers);
         for (String state : List.of("unavailable", "degraded", "warning", "healthy")) {
-            routers.forEach(router -> router.clusters().stream()
-                    .filter(cluster -> cluster.state(all).equals(state))
-                    .forEach(cluster -> text.print(router.adminUrl(), cluster, all)));
+            all.stream().filter(report -> report.state(all).equals(state)).forEach(report -> text.print(report, all));
         }
         text.printAdvice(adviceFor(routers));
-    }
-
-    private static void write(List<RouterStatus> routers, int exitCode, Json out) {
-        out.bool("healthy", exitCode == ExitCodes.OK)
-                .objects(
-                        "routers",
-                        routers,
-                        router -> out.text("admin", router.adminUrl())
-                                .text("error", router.error())
-                                .raw("status", router.body()))
-                .objects(
-                        "advice",
-                        adviceFor(routers),
-                        advice -> out.text("cluster", advice.cluster())
-                                .text("title", advice.title())
-                                .text("text", advice.text())
-                                .text("command", advice.command()));
     }
 }

@@ -1,18 +1,18 @@
 package dev.clockwise.cli.status;
 
-import static dev.clockwise.server.admin.status.JsonFields.isNull;
-import static dev.clockwise.server.admin.status.JsonFields.items;
-import static dev.clockwise.server.admin.status.JsonFields.number;
-import static dev.clockwise.server.admin.status.JsonFields.object;
-import static dev.clockwise.server.admin.status.JsonFields.text;
-
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.cli.terminal.TextTable;
 import dev.clockwise.server.admin.status.CommandTarget;
+import dev.clockwise.server.admin.status.FleetStatus;
+import dev.clockwise.server.admin.status.HealthReport;
+import dev.clockwise.server.admin.status.MoveStatus;
+import dev.clockwise.server.admin.status.NodeReport;
+import dev.clockwise.server.admin.status.VersionReport;
+import dev.clockwise.server.json.ShardingJson;
 import dev.clockwise.topology.internal.document.ShardingFormat;
-import dev.clockwise.topology.internal.document.Value.Mapping;
 import dev.clockwise.topology.internal.text.Formatting;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,8 +20,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Renders the response of the {@code /status} admin endpoint as text. */
+/** Renders the status of fleets as text. */
 final class StatusText {
 
     private static final String NONE = "-";
@@ -35,94 +36,109 @@ final class StatusText {
         this.terminal = terminal;
     }
 
-    void print(String adminUrl, FleetReport report, List<FleetReport> all) {
-        Mapping cluster = report.fields();
+    void print(FleetReport report, List<FleetReport> all) {
+        FleetStatus cluster = report.status();
         if (!clusterNames.isEmpty()) {
             terminal.println();
         }
-        clusterNames.add(text(cluster, "cluster"));
-        Mapping health = object(cluster, "health");
+        clusterNames.add(cluster.cluster());
+        HealthReport health = cluster.health();
 
         String title = report.state(all).toUpperCase(Locale.ROOT) + ": " + report.title(all);
         terminal.println(report.state(all).equals("healthy") ? Styled.bold(title) : Styled.boldWarning(title));
-        terminal.println(text(cluster, "cluster") + " (" + text(cluster, "backend") + ", version "
-                + text(cluster, "version") + ") at " + adminUrl + ": " + percent(health, "readableShare")
+        terminal.println(cluster.cluster() + " (" + cluster.backend() + ", version "
+                + cluster.version() + ") at " + report.adminUrl() + ": "
+                + FleetStatus.describeShare(health.readableShare())
                 + " readable, "
-                + percent(health, "writableShare") + " writable (" + text(health, "method") + ")");
+                + FleetStatus.describeShare(health.writableShare()) + " writable (" + health.method() + ")");
         printPlacement(cluster);
-        if (health.find("unsharded") instanceof Mapping unsharded) {
-            terminal.println(
-                    "Shares cover only the sharded keys. The unsharded keys of " + text(unsharded, "node") + " are "
-                            + (text(unsharded, "writable").equals("true")
-                                    ? "available."
-                                    : text(unsharded, "readable").equals("true") ? "read-only." : "unavailable."));
+        HealthReport.Unsharded unsharded = health.unsharded();
+        if (unsharded != null) {
+            terminal.println("Shares cover only the sharded keys. The unsharded keys of " + unsharded.node() + " are "
+                    + (unsharded.writable() ? "available." : unsharded.readable() ? "read-only." : "unavailable."));
         }
         terminal.println();
         printNodes(cluster);
-        printProblems(items(health, "problems"));
+        printProblems(health.problems());
         RejectionText.print(terminal, cluster);
         RehearsalText.print(terminal, cluster);
         terminal.println();
-        List<String> routers = items(cluster, "routers").stream()
-                .map(StatusText::describeRouter)
-                .toList();
+        List<String> routers =
+                cluster.routers().stream().map(StatusText::describeRouter).toList();
         terminal.println("routers: "
                 + (routers.isEmpty()
                         ? "unknown, because no node reports a connected router"
                         : String.join(", ", routers)));
-        if (!isNull(cluster, "move")) {
-            terminal.println(
-                    "move: step " + text(object(cluster, "move"), "step") + ", " + progress(object(cluster, "move"))
-                            + (text(cluster, "backend").equals("cluster") ? " slots" : " keys"));
-        }
-        items(cluster, "refills")
-                .forEach(resync ->
-                        terminal.println("resync of " + text(resync, "node") + ": " + progress(resync) + " keys"));
+        printMove(cluster);
+        cluster.refills()
+                .forEach(resync -> terminal.println(
+                        "resync of " + resync.node() + ": " + progress(resync.done(), resync.total()) + " keys"));
     }
 
-    private void printPlacement(Mapping cluster) {
-        terminal.println("placement: " + text(cluster, "placement")
-                + (isNull(cluster, "hashTag") ? "" : ", hash tag " + text(cluster, "hashTag")) + ", "
-                + Formatting.plural((long) number(cluster, "databases"), "database"));
-        if (cluster.find("sharding") instanceof Mapping sharding) {
-            List<String> prefixes = FleetReport.prefixes(sharding, "shardPrefixes")
+    private void printMove(FleetStatus cluster) {
+        MoveStatus move = cluster.move();
+        VersionReport lastMove = cluster.lastMove();
+        if (move != null) {
+            boolean hasProgress = move.done() > 0 || move.total() > 0;
+            terminal.println("move: " + (move.state() == null ? "" : move.state() + ", ") + "step " + move.step()
+                    + (hasProgress
+                            ? ", " + progress(move.done(), move.total()) + (cluster.isCluster() ? " slots" : " keys")
+                            : ""));
+        } else if (lastMove != null) {
+            terminal.println("last move: " + lastMove.outcome()
+                    + (lastMove.when() == null ? "" : " at " + lastMove.when().truncatedTo(ChronoUnit.SECONDS))
+                    + " (version " + lastMove.version() + ")");
+        }
+    }
+
+    private void printPlacement(FleetStatus cluster) {
+        terminal.println("placement: " + cluster.placement()
+                + (cluster.hashTag() == null ? "" : ", hash tag " + cluster.hashTag()) + ", "
+                + Formatting.plural(cluster.databases(), "database"));
+        ShardingJson sharding = cluster.sharding();
+        if (sharding != null) {
+            List<String> prefixes = ShardingJson.parsePrefixes(sharding.shardPrefixes(), sharding.shardPrefixesHex())
                     .map(ShardingFormat::quoted)
                     .toList();
             terminal.println(
                     "shard prefixes: " + (prefixes.isEmpty() ? "none" : Formatting.list(prefixes, MAX_PREFIXES))
-                            + (text(sharding, "followTags").equals("true") ? "; keys follow their hash tags" : ""));
+                            + (sharding.followTags() ? "; keys follow their hash tags" : ""));
         }
     }
 
-    private void printNodes(Mapping cluster) {
-        String unshardedNode =
-                object(cluster, "health").find("unsharded") instanceof Mapping keys ? text(keys, "node") : null;
-        List<Mapping> joining = cluster.find("move") instanceof Mapping move ? items(move, "joining") : List.of();
+    private void printNodes(FleetStatus cluster) {
+        String unshardedNode = cluster.health().unsharded() == null
+                ? null
+                : cluster.health().unsharded().node();
+        MoveStatus move = cluster.move();
+        List<MoveStatus.JoiningNode> joining = move == null ? List.of() : move.joining();
+        List<String> leaving = move == null ? List.of() : move.leaving();
         TextTable table = new TextTable("NODE", "STATE", "ZONE", ">SHARE", ">KEYS", ">MEMORY", "ADDRESS");
-        for (Mapping node : items(cluster, "nodes")) {
-            if (text(node, "state").equals("drained")
-                    && joining.stream().anyMatch(other -> text(other, "id").equals(text(node, "id")))) {
+        for (NodeReport node : cluster.nodes()) {
+            if (node.state().equals("drained")
+                    && joining.stream().anyMatch(other -> other.id().equals(node.id()))) {
                 continue;
             }
-            String noCount = isNull(node, "countedUnder") ? NONE : "see " + text(node, "countedUnder");
+            String noCount = node.countedUnder() == null ? NONE : "see " + node.countedUnder();
             table.addRow(
-                    text(node, "id"),
-                    text(node, "state").equals("flushed")
+                    node.id(),
+                    node.state().equals("flushed")
                             ? "restarted or flushed"
-                            : text(node, "state") + (isNull(node, "sync") ? "" : ", " + text(node, "sync")),
-                    textOrNone(node, "zone"),
-                    percent(node, "share") + (text(node, "id").equals(unshardedNode) ? " + unsharded" : ""),
-                    isNull(node, "keys") ? noCount : count(node, "keys"),
-                    bytes(node, "usedBytes") + (isNull(node, "maxBytes") ? "" : " of " + bytes(node, "maxBytes")),
-                    textOrNone(node, "address")
-                            + (isNull(node, "primary") ? "" : " (primary " + text(node, "primary") + ")"));
+                            : node.state()
+                                    + (node.sync() == null ? "" : ", " + node.sync())
+                                    + (leaving.contains(node.id()) ? ", leaving" : ""),
+                    textOrNone(node.zone()),
+                    FleetStatus.describeShare(node.share()) + (node.id().equals(unshardedNode) ? " + unsharded" : ""),
+                    node.keys() == null ? noCount : Formatting.count(node.keys()),
+                    bytes(node.usedBytes()) + (node.maxBytes() == null ? "" : " of " + bytes(node.maxBytes())),
+                    textOrNone(node.address()) + (node.primary() == null ? "" : " (primary " + node.primary() + ")"));
         }
         joining.forEach(node -> table.addRow(
-                text(node, "id"), "joining", textOrNone(node, "zone"), NONE, NONE, NONE, textOrNone(node, "address")));
+                node.id(), "joining", textOrNone(node.zone()), NONE, NONE, NONE, textOrNone(node.address())));
         table.print(terminal);
     }
 
-    private void printProblems(List<Mapping> problems) {
+    private void printProblems(List<HealthReport.Problem> problems) {
         if (!problems.isEmpty()) {
             terminal.println();
             TextTable table = new TextTable("CAUSE", "NODE", ">UNREADABLE", ">UNWRITABLE", "DETAIL");
@@ -130,14 +146,13 @@ final class StatusText {
             problems.stream()
                     .limit(MAX_PROBLEMS)
                     .forEach(problem -> table.addRow(
-                            text(problem, "cause"),
-                            textOrNone(problem, "node"),
-                            percent(problem, "unreadableShare"),
-                            percent(problem, "unwritableShare"),
+                            problem.cause(),
+                            textOrNone(problem.node()),
+                            FleetStatus.describeShare(problem.unreadableShare()),
+                            FleetStatus.describeShare(problem.unwritableShare()),
                             Objects.requireNonNullElse(
-                                    references.putIfAbsent(
-                                            text(problem, "detail"), "same as " + textOrNone(problem, "node")),
-                                    text(problem, "detail"))));
+                                    references.putIfAbsent(problem.detail(), "same as " + textOrNone(problem.node())),
+                                    problem.detail())));
             table.addNote(
                             problems.size() > MAX_PROBLEMS
                                     ? "use --json to list all " + problems.size() + " problems"
@@ -165,33 +180,21 @@ final class StatusText {
         }
     }
 
-    private static String describeRouter(Mapping router) {
-        return text(router, "name") + " at " + text(router, "host")
-                + (isNull(router, "version") ? "" : " (version " + text(router, "version") + ")")
-                + (text(router, "state").equals("silent") ? " (silent)" : "");
+    private static String describeRouter(FleetStatus.Router router) {
+        return router.name() + " at " + router.host()
+                + (router.version() == null ? "" : " (version " + router.version() + ")")
+                + ("silent".equals(router.state()) ? " (silent)" : "");
     }
 
-    private static String progress(Mapping work) {
-        return count(work, "done") + (number(work, "total") > 0 ? " of about " + count(work, "total") : "");
+    private static String progress(long done, long total) {
+        return Formatting.count(done) + (total > 0 ? " of about " + Formatting.count(total) : "");
     }
 
-    /** Formats a share, never rounding a partial outage to 0 or 100 %. */
-    private static String percent(Mapping fields, String name) {
-        double share = number(fields, name);
-        return share > 0 && share < 0.001
-                ? "< 0.1 %"
-                : share < 1 && share > 0.999 ? "> 99.9 %" : Formatting.percent(share);
+    private static String bytes(@Nullable Long bytes) {
+        return bytes == null ? NONE : Formatting.bytes(bytes);
     }
 
-    private static String count(Mapping fields, String name) {
-        return Formatting.count((long) number(fields, name));
-    }
-
-    private static String bytes(Mapping fields, String name) {
-        return isNull(fields, name) ? NONE : Formatting.bytes((long) number(fields, name));
-    }
-
-    private static String textOrNone(Mapping fields, String name) {
-        return isNull(fields, name) ? NONE : text(fields, name);
+    private static String textOrNone(@Nullable String text) {
+        return Objects.requireNonNullElse(text, NONE);
     }
 }

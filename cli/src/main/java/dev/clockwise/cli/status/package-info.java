@@ -1,6 +1,7 @@
 /**
- * The {@code status} subcommand. {@code StatusCommand} queries each router's {@code /status} endpoint, and
- * {@code StatusText} renders the responses.
+ * The {@code status} subcommand. {@code StatusCommand} reads each router's {@code FleetStatus}, and {@code StatusText}
+ * renders it. The routers derive the advice: {@code CombinedAdvice} merges theirs, and {@code RouterComparison} adds
+ * what only their differences show.
  */
 @NullMarked
 package dev.clockwise.cli.status;

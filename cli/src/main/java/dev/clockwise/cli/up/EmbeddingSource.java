@@ -10,6 +10,7 @@ import dev.clockwise.router.internal.identity.OwnerCheck;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.server.ReplicationBootstrap;
 import dev.clockwise.server.RouterSources;
+import dev.clockwise.server.admin.status.EmbeddedNodes;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.Subscription;
 import dev.clockwise.topology.TopologySource;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <p>If all nodes are embedded, replication is reinitialized for the new servers. In a replicated topology, a server
  * that dies is restarted and then resynced by the routers. Thread-safe.
  */
-final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provider {
+final class EmbeddingSource implements TopologySource, EmbeddedNodes, ProvisioningSocket.Provider {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddingSource.class);
 
@@ -124,6 +125,11 @@ final class EmbeddingSource implements TopologySource, ProvisioningSocket.Provid
     /** Returns the process id of the node's server, if this source started it. */
     OptionalLong pid(Node node) {
         return servers.pid(node);
+    }
+
+    @Override
+    public boolean isEmbedded(Node node) {
+        return servers.manages(node);
     }
 
     /** Returns whether the source started a server for any of its nodes. */

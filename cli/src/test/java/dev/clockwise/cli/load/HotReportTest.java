@@ -2,23 +2,32 @@ package dev.clockwise.cli.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.server.admin.status.BusyKey;
+import dev.clockwise.server.admin.status.RouterLoad;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class HotReportTest {
 
     private static final Instant START = Instant.EPOCH;
 
-    private static RouterLoad router(int second, double rate, double sent, BusyKey... keys) {
-        return new RouterLoad(START.plusSeconds(second), Map.of("a", rate), Map.of("a", sent), List.of(keys));
+    private static RouterLoad router(int second, double rate, long sent, BusyKey... keys) {
+        return new RouterLoad(
+                "cache",
+                START.plusSeconds(second),
+                true,
+                "shown",
+                false,
+                List.of(new RouterLoad.NodeLoad("a", rate, sent)),
+                List.of(keys));
     }
 
     @Test
     void routerLoadsAreSummedAndKeysAreMergedByDigest() {
-        BusyKey readKey = new BusyKey(null, 0, "d", "a", 3000, 0, 0.75, START.plusSeconds(1), "near-cache", true);
-        BusyKey writtenKey = new BusyKey(new byte[] {'k'}, 1, "d", "a", 0, 1000, 0.5, START, "sub-keys", false);
+        BusyKey readKey =
+                new BusyKey(null, null, null, "d", "a", 3000, 3000, 0, 0.75, START.plusSeconds(1), "near-cache", true);
+        BusyKey writtenKey = new BusyKey("k", null, 1L, "d", "a", 1000, 0, 1000, 0.5, START, "sub-keys", false);
         HotReport report = HotReport.of(
                 List.of(router(0, 0, 100), router(0, 0, 0), router(0, 0, 900)),
                 List.of(router(2, 4000, 2100, readKey), router(1, 2000, 2000, writtenKey), router(1, 2000, 5)));
@@ -30,6 +39,6 @@ class HotReportTest {
         assertThat(report.hotKeys())
                 .singleElement()
                 .usingRecursiveComparison()
-                .isEqualTo(new BusyKey(new byte[] {'k'}, 1, "d", "a", 3000, 1000, 0.5, START, "sub-keys", true));
+                .isEqualTo(new BusyKey("k", null, 1L, "d", "a", 4000, 3000, 1000, 0.5, START, "sub-keys", true));
     }
 }

@@ -20,15 +20,20 @@ public record MoveReport(String step, long done, long total, List<SlotFlow> flow
 
     private static final String PREFIX = "clockwise:progress:";
     private static final int MAX_FLOWS = 32;
+
+    /** A mover reports several times a second. The connection of a suspended one, or of a dead machine, stays open. */
+    private static final int MAX_IDLE_SECONDS = 5;
+
     private static final Pattern NAME = Pattern.compile(PREFIX + "([a-z_]{1,20}),(\\d{1,18}),(\\d{1,18})(\\S*)");
     private static final Pattern FLOW = Pattern.compile(";([^;>]{1,300})>([^;>=]{1,300})=(\\d{1,5})");
 
     /** The number of slots that move from one server to another. */
     public record SlotFlow(String from, String to, int count) {}
 
-    /** Finds the report in a {@code CLIENT LIST} reply. */
+    /** Finds the report of a live mover in a {@code CLIENT LIST} reply. */
     public static Optional<MoveReport> findIn(List<ClientEntry> clients) {
         return clients.stream()
+                .filter(client -> client.number("idle") <= MAX_IDLE_SECONDS)
                 .map(client -> NAME.matcher(client.name().toString()))
                 .filter(Matcher::matches)
                 .findFirst()

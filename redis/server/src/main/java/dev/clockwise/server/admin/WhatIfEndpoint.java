@@ -17,6 +17,7 @@ import dev.clockwise.server.admin.status.FleetKind;
 import dev.clockwise.server.admin.status.FleetSnapshot;
 import dev.clockwise.server.admin.status.KeyFlows;
 import dev.clockwise.server.admin.status.ServedCluster;
+import dev.clockwise.server.json.Inline;
 import dev.clockwise.topology.internal.document.ShardingFormat;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.util.Map;
@@ -30,6 +31,16 @@ final class WhatIfEndpoint implements AdminEndpoint {
 
     private static final long MAX_PLACEMENT_BYTES = 16 << 20;
     private static final int MAX_NODES = 2000;
+
+    private record Preview(
+            String node,
+            double share,
+            boolean abandons,
+            String note,
+            String command,
+            @Inline KeyFlows flows) {}
+
+    private record Refusal(String problem) {}
 
     private final AdminContext context;
     private final Map<String, FleetCollector> collectors;
@@ -64,7 +75,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
                     Objects.requireNonNullElse(query.text("weight"), "1"));
         } catch (IllegalArgumentException e) {
             // Invalid form input is a normal result for the UI, not an HTTP error.
-            return AdminResponse.json(200, json -> json.text("problem", e.getMessage()));
+            return AdminResponse.json(200, new Refusal(String.valueOf(e.getMessage())));
         }
     }
 
@@ -100,14 +111,7 @@ final class WhatIfEndpoint implements AdminEndpoint {
                 ? advisor.removeDownNode(id, after)
                 : advisor.move(ChangeAdvisor.option(change, option) + address + zone, after.topology());
         return AdminResponse.json(
-                200,
-                json -> flows.write(json.nullField("problem")
-                        .number("version", table.version())
-                        .text("node", id)
-                        .number("share", share)
-                        .bool("abandons", proposal.abandonsKeys())
-                        .text("note", proposal.note())
-                        .text("command", proposal.command())));
+                200, new Preview(id, share, proposal.abandonsKeys(), proposal.note(), proposal.command(), flows));
     }
 
     private static Topology applyChange(RoutingTable table, String change, String id, String weight) {

@@ -1,6 +1,8 @@
 package dev.clockwise.server.json;
 
 import java.io.OutputStream;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -60,9 +62,14 @@ public final class Json {
     /**
      * Reads a document. Unknown fields are ignored, and missing ones are null.
      *
-     * @throws JacksonException if the text is not JSON, or a field has another type
+     * @throws IllegalArgumentException if the text is not a JSON object, or a field has another type
      */
     public static <T extends Record> T read(String text, Class<T> type) {
-        return MAPPER.beanFrom(type, text);
+        try {
+            return Optional.ofNullable(MAPPER.beanFrom(type, text))
+                    .orElseThrow(() -> new IllegalArgumentException("the document is null"));
+        } catch (JacksonException | DateTimeParseException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 }

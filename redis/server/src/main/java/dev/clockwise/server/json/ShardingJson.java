@@ -4,6 +4,7 @@ import dev.clockwise.ShardPrefix;
 import dev.clockwise.Topology;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which keys of a topology are sharded, and which node has the others. */
@@ -19,6 +20,11 @@ public record ShardingJson(
                         sharding.followsTags(),
                         sharding.unshardedNode()))
                 .orElse(null);
+    }
+
+    /** Reverses {@link #textPrefixes} and {@link #binaryPrefixes}. */
+    public static Stream<ShardPrefix> parsePrefixes(List<String> text, List<String> binary) {
+        return Stream.concat(text.stream().map(ShardPrefix::of), binary.stream().map(ShardPrefix::parseHex));
     }
 
     /** Returns the prefixes that are text. */

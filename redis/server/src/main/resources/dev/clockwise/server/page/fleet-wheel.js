@@ -5,6 +5,7 @@ import { BAND, BOX, OUTSIDE, pins, sectors } from './ring.js';
 
 const HEIGHT = 50, MAX_LOAD_HEIGHT = 86, LIFTED = [OUTSIDE + 4, OUTSIDE + 52], MAX_LABELS = 16;
 const OTHERS = { colour: 'nobody' };
+const MOVE_LABELS = { running: 'moving', stalled: 'move stalled', unknown: 'move unfinished' };
 
 /** Returns the arcs in name order. Nodes that the server does not list are merged into a final arc. */
 function arcsOf(fleet, ids, style) {
@@ -21,10 +22,10 @@ function arcsOf(fleet, ids, style) {
 
 /** Draws the load of the sharded keys. That of the unsharded node is not measured separately, and is taken as fair. */
 function load(arcs, unshardedNode) {
-  if (!arcs.some(arc => arc.times && !arc.hollow)) return nothing;
-  const serving = arcs.map(arc => arc.id && arc.id === unshardedNode ? { ...arc, times: 1 } : arc).filter(arc => arc.times && !arc.hollow);
-  const unit = Math.min(HEIGHT, MAX_LOAD_HEIGHT / max(serving.map(arc => arc.times))), line = OUTSIDE + unit;
-  const top = arc => OUTSIDE + unit * arc.times;
+  if (!arcs.some(arc => arc.loadRatio && !arc.hollow)) return nothing;
+  const serving = arcs.map(arc => arc.id && arc.id === unshardedNode ? { ...arc, loadRatio: 1 } : arc).filter(arc => arc.loadRatio && !arc.hollow);
+  const unit = Math.min(HEIGHT, MAX_LOAD_HEIGHT / max(serving.map(arc => arc.loadRatio))), line = OUTSIDE + unit;
+  const top = arc => OUTSIDE + unit * arc.loadRatio;
   return [
     sectors(serving.map(arc => ({ ...arc, radii: [OUTSIDE, Math.min(line, top(arc))] })), null, .85),
     sectors(serving.map(arc => ({ ...arc, radii: [line, top(arc)] }))),
@@ -46,7 +47,7 @@ function coreOf(fleet, arcs, movement) {
   const share = part => html`${percent(part)}<small> %</small>`;
   const down = sum(arcs.filter(arc => arc.hollow).map(arc => arc.share));
   const ofKeys = fleet.sharding ? 'of sharded keys' : 'of keys';
-  if (movement?.moved) return core(fleet.move ? 'moving' : movement.abandons ? 'would lose' : 'would move', share(movement.moved), `${ofKeys}, ${movement.method}`);
+  if (movement?.moved) return core(fleet.move ? MOVE_LABELS[fleet.move.state] : movement.abandons ? 'would lose' : 'would move', share(movement.moved), `${ofKeys}, ${movement.method}`);
   if (down) return core('owner down for', share(down), ofKeys);
   const rate = fleet.commandsPerSecond;
   return core('this router', rate < 10000 ? count(rate) : html`${count(Math.round(rate / 1000))}<small> k</small>`, 'commands a second');
@@ -55,7 +56,7 @@ function coreOf(fleet, arcs, movement) {
 export function wheelOf(fleet, ids, style, movement) {
   const arcs = arcsOf(fleet, ids, style), pieces = leaving(arcs, movement?.flows ?? [], style);
   const faint = arc => arc.pale || pieces.length;
-  const marked = (arcs.length <= MAX_LABELS ? arcs : arcs.filter(arc => arc.trouble).slice(0, 8)).filter(arc => arc.id !== undefined);
+  const marked = (arcs.length <= MAX_LABELS ? arcs : arcs.filter(arc => arc.severity).slice(0, 8)).filter(arc => arc.id !== undefined);
   const targets = pieces.length <= MAX_LABELS ? pieces : pieces.slice(0, 1);
   const size = 1.25;
   return html`
@@ -73,7 +74,7 @@ export function wheelOf(fleet, ids, style, movement) {
       </div>
       <figcaption>
         <b class="placement">This fleet’s placement: ${fleet.placement}${fleet.hashTag ? `, hash tag ${fleet.hashTag}` : ''}</b>
-        ${pieces.length ? `Outside: what ${movement.abandons ? 'is lost' : 'moves'}, in the colour of its new owner.` : 'Width: share. Height: load. Dotted: fair.'}
+        ${pieces.length ? `Outside: what ${movement.abandons ? 'is lost' : 'is to move'}, in the colour of its new owner.` : 'Width: share. Height: load. Dotted: fair.'}
       </figcaption>
     </figure>`;
 }

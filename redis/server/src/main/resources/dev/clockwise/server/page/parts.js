@@ -33,21 +33,21 @@ export function shellQuote(word) {
 /** Sorts ids in natural order: node-2 comes before node-10. */
 export const naturalSort = ids => ids.toSorted(new Intl.Collator('en', { numeric: true }).compare);
 
-/** Returns each node's display style: a color, a name and a short unique label. `colours` keeps earlier assignments. */
-export function nodeStyles(ids, colours = new Map()) {
-  for (const id of ids) if (!colours.has(id)) colours.set(id, `c${colours.size % COLOURS}`);
+/** Returns the label for an index: A to Z, and then AA. */
+export const letters = i => (i < 26 ? '' : letters(Math.floor(i / 26) - 1)) + String.fromCharCode(65 + i % 26);
+
+/** Returns each node's display style: a color, a name and a short unique label. */
+export function nodeStyles(ids) {
   const initial = id => id.match(/^[a-z]/i)?.[0];
   const number = (id, which) => id.match(/(?<!\d)\d{1,4}(?!\d)/g)?.at(which) ?? initial(id);
-  // Fall back to letters, because a number that differs from the one in the name would be misleading.
-  const letters = i => (i < 26 ? '' : letters(Math.floor(i / 26) - 1)) + String.fromCharCode(65 + i % 26);
   const strategies = [
     id => id.match(/(?<![a-z\d])[a-z\d]{1,2}$/i)?.[0],
     id => number(id, -1), id => number(id, 0), id => number(id, -2),
     id => initial(id) && initial(id) + (id.match(/\d{1,2}$/)?.[0] ?? ''),
-    (id, i) => letters(i),
+    (id, i) => letters(i), // a number that differs from the one in the name would be misleading
   ];
   const marks = strategies.map(strategy => ids.map(strategy)).find(all => all.every(Boolean) && new Set(all).size === ids.length);
-  return new Map(ids.map((id, i) => [id, { id, name: escapeInvisible(id), mark: marks[i], colour: colours.get(id) }]));
+  return new Map(ids.map((id, i) => [id, { id, name: escapeInvisible(id), mark: marks[i], colour: `c${i % COLOURS}` }]));
 }
 
 export const badge = (node, kind = '') =>

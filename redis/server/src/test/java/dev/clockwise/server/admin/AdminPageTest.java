@@ -181,7 +181,8 @@ class AdminPageTest {
 
     @Test
     void everyFieldIsDescribed() throws Exception {
-        String document = Files.readString(Path.of("README.md"));
+        String document =
+                Files.readString(Path.of("README.md")) + Files.readString(Path.of("../../docs/reference/admin-api.md"));
         for (String path : List.of(
                 "/page/keys",
                 "/page/frame",

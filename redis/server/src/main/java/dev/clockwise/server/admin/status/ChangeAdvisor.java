@@ -7,7 +7,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Replication;
 import dev.clockwise.topology.internal.text.Formatting;
@@ -26,25 +25,22 @@ public final class ChangeAdvisor {
     public record Proposal(String command, String note, boolean abandonsKeys) {}
 
     private final FleetSnapshot fleet;
-    private final RouterView view;
+    private final FleetStatus status;
     private final Topology before;
-    private final List<NodeView> down;
+    private final List<NodeReport> down;
 
     public ChangeAdvisor(FleetSnapshot fleet) {
         this.fleet = fleet;
-        view = RouterView.of(fleet);
+        status = new FleetStatusBuilder(fleet).facts();
         before = fleet.table().topology();
-        down = view.nodes().stream()
-                .filter(node -> node.state() == RouterView.State.DOWN)
-                .toList();
+        down = status.nodes().stream().filter(NodeReport::isDown).toList();
     }
 
     /** Returns whether a node is down and has no replicas to move its keys from. */
     public boolean isDownWithoutReplicas(String id) {
-        return view.backend().equals("standalone")
+        return status.backend().equals("standalone")
                 && isDown(id)
-                && view.health().problems(HealthCause.NODE_DOWN).stream()
-                        .anyMatch(problem -> problem.node().id().equals(id));
+                && status.health().problemsOf(HealthCause.NODE_DOWN).anyMatch(problem -> id.equals(problem.node()));
     }
 
     /** Assigns the unsharded keys to the first node that is up, if the target topology lacks their node. */
@@ -68,18 +64,21 @@ public final class ChangeAdvisor {
         boolean needsKeys = Movement.bestMethod(current, after) == Method.COUNTED;
         boolean affectsOthers =
                 needsKeys || !Movement.of(current, after).needless().isZero();
-        String command = view.target().commandLine("plan")
+        String command = status.target().commandLine("plan")
                 + option("remove", id)
                 + unshardedNode.map(node -> option("unsharded-node", node)).orElse("")
                 + (needsKeys ? " --keys FILE" : "")
                 + (affectsOthers || unshardedNode.isPresent() ? " --apply --force" : " --apply");
-        String loss = "abandons the keys on " + Headline.shortId(Node.of(id))
+        String loss = "abandons the keys on " + Headline.formatId(id)
                 + (unshardedNode.isPresent() ? ", including all unsharded keys" : "") + ", even if it comes back"
                 + (affectsOthers ? ". With this placement, some keys of the other nodes go missing too" : "");
-        List<NodeView> node = down.stream().filter(each -> each.id().equals(id)).toList();
+        List<NodeReport> node =
+                down.stream().filter(each -> each.id().equals(id)).toList();
         if (node.get(0).connectionRefused() && !node.get(0).hasSentinels()) {
-            return withStoreNote(
-                    command, "This copies nothing. It " + loss + ". To keep them, bring the node back first.", true);
+            String alternative = node.get(0).embedded()
+                    ? "Its server had no data files, so they are lost already."
+                    : "To keep them, bring the node back first.";
+            return withStoreNote(command, "This copies nothing. It " + loss + ". " + alternative, true);
         }
         return withStoreNote(
                 moveCommand(option("remove", id), after.topology()),
@@ -97,13 +96,13 @@ public final class ChangeAdvisor {
                 .map(replication -> replicatedNote(replication, after))
                 .orElseGet(this::unreplicatedNote);
         String unsharded = newUnshardedNode(after)
-                .map(id -> " All unsharded keys move to " + Headline.shortId(Node.of(id)) + ".")
+                .map(id -> " All unsharded keys move to " + Headline.formatId(id) + ".")
                 .orElse("");
         return withStoreNote(moveCommand(options, after), (note + unsharded).strip(), false);
     }
 
     private String moveCommand(String options, Topology after) {
-        return view.target().commandLine("move")
+        return status.target().commandLine("move")
                 + options
                 + newUnshardedNode(after)
                         .map(id -> option("unsharded-node", id))
@@ -124,7 +123,7 @@ public final class ChangeAdvisor {
     private Proposal withStoreNote(String command, String note, boolean abandonsKeys) {
         return new Proposal(
                 command,
-                view.canUseStore() || view.clusterAway()
+                status.canUseStore() || status.clusterAway()
                         ? note
                         : ("This needs the topology store, which this router cannot use now. " + note).strip(),
                 abandonsKeys);
@@ -135,17 +134,17 @@ public final class ChangeAdvisor {
             return "";
         }
         return describeDown() + ", and a move is refused unless all its servers answer. "
-                + (view.backend().equals("standalone")
+                + (status.backend().equals("standalone")
                         ? remedyFor(down, "First bring back or remove each node that is down.")
                         : "First wait for a failover, or see docs/reference/redis-cluster.md#repairs.");
     }
 
     /** Follows the conditions under which the mover's preflight check accepts nodes that are out of sync. */
     private String replicatedNote(Replication replication, Topology after) {
-        if (replication.mayLackCopies(before) || view.has(HealthCause.NO_IN_SYNC_COPY)) {
+        if (replication.mayLackCopies(before) || status.health().has(HealthCause.NO_IN_SYNC_COPY)) {
             return "Some keys have no in-sync copy, so this move is refused. First see docs/guides/failures.md#all-copies-of-some-keys-are-lost.";
         }
-        if (down.stream().anyMatch(NodeView::isInSync)) {
+        if (down.stream().anyMatch(NodeReport::isInSync)) {
             return describeDown() + ", and this move is refused until the failover.";
         }
         List<Member> members = after.nodes().stream()
@@ -177,10 +176,10 @@ public final class ChangeAdvisor {
     }
 
     /** Prefers the advice for Sentinel nodes, whose primary must not be started before the failover. */
-    private String remedyFor(List<NodeView> nodes, String remedy) {
-        return view.kind()
-                .failoverAdvice(nodes, remedy, new SuggestedCommands(List.of(view), true))
-                .map(FleetKind.Advice::text)
+    private String remedyFor(List<NodeReport> nodes, String remedy) {
+        return status.kind()
+                .failoverAdvice(nodes, remedy, new SuggestedCommands(status))
+                .map(Headline.Advice::text)
                 .orElse(remedy);
     }
 
@@ -189,11 +188,10 @@ public final class ChangeAdvisor {
     }
 
     private String describeDown() {
-        return listIds(down.stream().map(NodeView::id).toList()) + (down.size() == 1 ? " is down" : " are down");
+        return listIds(down.stream().map(NodeReport::id).toList()) + (down.size() == 1 ? " is down" : " are down");
     }
 
     private static String listIds(List<String> ids) {
-        return Formatting.list(
-                ids.stream().map(id -> Headline.shortId(Node.of(id))).toList(), MAX_LISTED_NODES);
+        return Formatting.list(ids.stream().map(Headline::formatId).toList(), MAX_LISTED_NODES);
     }
 }

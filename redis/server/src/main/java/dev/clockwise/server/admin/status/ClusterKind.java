@@ -8,7 +8,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.internal.cluster.ClusterView;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.router.internal.table.RoutingTable;
-import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.server.admin.status.Headline.Advice;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,11 +46,6 @@ final class ClusterKind implements FleetKind {
     }
 
     @Override
-    public String incomingMoveTitle(String progress) {
-        return "All keys are moving into a Redis Cluster.";
-    }
-
-    @Override
     public String describeMove(RoutingTable table, String step) {
         return "Slots stay available while they are migrated.";
     }
@@ -73,7 +68,7 @@ final class ClusterKind implements FleetKind {
     }
 
     @Override
-    public Optional<Advice> failoverAdvice(List<NodeView> down, String restartRemedy, SuggestedCommands commands) {
+    public Optional<Advice> failoverAdvice(List<NodeReport> down, String restartRemedy, SuggestedCommands commands) {
         return Optional.of(new Advice(
                 "Wait for the cluster to promote its replica, because a primary that returns"
                         + " empty erases its replicas. If it has no replica: " + restartRemedy,
@@ -86,10 +81,5 @@ final class ClusterKind implements FleetKind {
                 "The node owns no slots, but a primary might now lack a replica. Start the server if it has stopped,"
                         + " with its nodes.conf. If it is permanently lost, remove it with CLUSTER FORGET.",
                 commands.checkCluster()));
-    }
-
-    @Override
-    public String describeUnreadableKeys(double readableShare) {
-        return readableShare == 0 ? "All keys" : HealthHeadlines.percent(1 - readableShare) + " of keys";
     }
 }

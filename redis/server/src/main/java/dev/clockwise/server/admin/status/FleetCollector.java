@@ -4,7 +4,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.internal.table.RoutingTable;
-import dev.clockwise.topology.internal.HistoryEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects {@link FleetSnapshot} data for the web UI and {@code /status}. Thread-safe. */
 public final class FleetCollector implements AutoCloseable {
 
-    private static final int MAX_HOT_KEYS = 5;
-    private static final long SLOT_MOVE_TIMEOUT_MILLIS = 250;
+    private static final long BRIEF_TIMEOUT_MILLIS = 250;
 
     private final ServedCluster cluster;
     private final NodeHistory nodeHistory;
@@ -35,11 +33,12 @@ public final class FleetCollector implements AutoCloseable {
     /** Samples the traffic counters and closes idle probe connections. Must be called once per second. */
     public void tick() {
         nodeHistory.sample(System.nanoTime());
+        probe.observeMover(cluster.fleet().table()); // notes when a move starts
         probe.closeIfIdle();
     }
 
     /**
-     * Starts refreshing the nodes' key counts, memory use, client list and stored shares, if they are out of date. The
+     * Starts refreshing the nodes' key counts, memory use, client list, history and stored shares, if they are out of date. The
      * returned future completes when that has finished.
      */
     public CompletableFuture<?> refresh() {
@@ -48,6 +47,14 @@ public final class FleetCollector implements AutoCloseable {
         return table.revision().storedReplicas() > 1
                 ? CompletableFuture.allOf(probe.pendingRefresh(), storedShares(table))
                 : probe.pendingRefresh();
+    }
+
+    /** Refreshes the data, but waits only briefly for it, so that a slow node does not delay the caller. */
+    public void refreshBriefly() {
+        refresh()
+                .orTimeout(BRIEF_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failedOrLate -> null)
+                .join();
     }
 
     /** Returns the current state, using the most recent responses from the nodes. */
@@ -75,34 +82,30 @@ public final class FleetCollector implements AutoCloseable {
                         nodeHistory.statsOf(node.status()),
                         probe.usageOf(node.node())))
                 .toList();
-        FleetProbe.Peers peers = probe.peers();
+        MoverWatch.Observation mover = probe.observeMover(table);
         return new FleetSnapshot(
                 cluster,
                 table,
                 rows,
                 cluster.monitor().health(),
-                flows(table, peers.move()),
-                peers,
-                BusyKeySnapshot.of(cluster, MAX_HOT_KEYS));
+                mover,
+                flows(table, Optional.ofNullable(mover).map(MoverWatch.Observation::report)),
+                probe.routers(),
+                BusyKey.of(cluster, Integer.MAX_VALUE).stream()
+                        .filter(key -> key.hotSince() != null)
+                        .toList(),
+                probe.history());
     }
 
     private CompletableFuture<Map<String, Double>> storedShares(RoutingTable table) {
         return storedShares.of(table.placement(), table.revision().storedReplicas());
     }
 
-    /** Returns the most recent topology versions, oldest first. */
-    public List<HistoryEntry> history() {
-        return probe.history();
-    }
-
     /** Returns the progress of a running slot move. Waits briefly for a cluster node, and otherwise uses its previous reply. */
     public Optional<MoveReport> slotMove(RoutingTable table) {
         return FleetKind.of(table).slotMove(() -> {
-            refresh()
-                    .orTimeout(SLOT_MOVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    .exceptionally(failedOrLate -> null)
-                    .join();
-            return probe.peers().move();
+            refreshBriefly();
+            return Optional.ofNullable(probe.observeMover(table)).map(MoverWatch.Observation::report);
         });
     }
 

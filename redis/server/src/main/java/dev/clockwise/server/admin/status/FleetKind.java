@@ -7,7 +7,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.router.internal.table.RoutingTable;
-import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.server.admin.status.Headline.Advice;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +18,6 @@ import java.util.function.Supplier;
  * can change a fleet's kind, so look it up for each routing table. Implementations are stateless.
  */
 public interface FleetKind {
-
-    /** A remedy, and a command line for it that may be empty. */
-    record Advice(String text, String command) {}
 
     /** Returns the kind of the servers that a table routes to. */
     static FleetKind of(RoutingTable table) {
@@ -57,9 +54,6 @@ public interface FleetKind {
     /** Returns the flows of a move from standalone servers into this kind of fleet. */
     KeyFlows incomingFlows(Placement before, Placement after);
 
-    /** Returns the title of such a move, given the one that describes its progress. */
-    String incomingMoveTitle(String progress);
-
     /** Describes how keys are served during a step of a move. */
     String describeMove(RoutingTable table, String step);
 
@@ -73,11 +67,8 @@ public interface FleetKind {
     String addressOption(Topology topology, String id);
 
     /** Returns the advice for nodes that are down, if Redis itself fails them over. */
-    Optional<Advice> failoverAdvice(List<NodeView> down, String restartRemedy, SuggestedCommands commands);
+    Optional<Advice> failoverAdvice(List<NodeReport> down, String restartRemedy, SuggestedCommands commands);
 
     /** Returns the advice for a node that is out of sync, unless the routers resync it. */
     Optional<Advice> outOfSyncAdvice(SuggestedCommands commands);
-
-    /** Describes the keys that cannot be read, as the subject of a sentence. */
-    String describeUnreadableKeys(double readableShare);
 }

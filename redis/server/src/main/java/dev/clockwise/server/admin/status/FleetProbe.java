@@ -10,7 +10,6 @@ import dev.clockwise.router.internal.table.ClusterFeed;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.router.internal.table.TableWatcher;
 import dev.clockwise.router.node.NodeOptions;
-import dev.clockwise.topology.internal.HistoryEntry;
 import dev.clockwise.wire.internal.reply.InfoReply;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the nodes and the topology store for data sizes, connected routers and version history. Uses its own threads,
+ * Polls the nodes and the topology store for data sizes, connected routers, the mover and version history. Uses its own threads,
  * and polls only while the web UI or {@code /status} is in use. Thread-safe.
  */
 public final class FleetProbe implements AutoCloseable {
@@ -34,6 +32,7 @@ public final class FleetProbe implements AutoCloseable {
     private static final int MAX_HISTORY_VERSIONS = 12;
     private static final long CLIENT_LIST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
     private static final long USAGE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long CONFIRMATION_DELAY_MILLIS = 500;
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
@@ -45,37 +44,29 @@ public final class FleetProbe implements AutoCloseable {
      */
     public record NodeUsage(long keys, long bytes, long maxBytes, SortedMap<Integer, Long> keysByDatabase) {}
 
-    /**
-     * The Clockwise processes found in one node's {@code CLIENT LIST}.
-     *
-     * @param clientListRead whether the client list could be read
-     * @param routers the routers connected to the node
-     * @param move the progress reported by a running {@code clockwise move}, if any
-     */
-    public record Peers(boolean clientListRead, List<ConnectedRouters.RouterEntry> routers, Optional<MoveReport> move) {
-        static final Peers NONE = new Peers(false, List.of(), Optional.empty());
-    }
-
     private final ServedCluster cluster;
     private final Map<String, NodeUsage> usageByNode = new ConcurrentHashMap<>();
     private final Set<String> pendingUsageNodes = ConcurrentHashMap.newKeySet();
     /** The nodes to which the router has reconnected. Their probe connections may lead to a previous server. */
     private final Set<String> reconnectedNodes = ConcurrentHashMap.newKeySet();
 
-    private volatile Peers peers = Peers.NONE;
-    private volatile List<HistoryEntry> history = List.of();
+    private final MoverWatch moverWatch;
+    private volatile List<ConnectedRouters.RouterEntry> routers = List.of();
+    private volatile List<VersionReport> history = List.of();
     private @Nullable ProbeConnections probeConnections;
     private @Nullable ClusterFeed probedCluster;
     private CompletableFuture<?> usageRequests = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> clientListRequest = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> historyRequest = CompletableFuture.completedFuture(null);
     private long historyVersion = -1;
+    private long probedVersion = -1;
     private long lastClientListNanos;
     private long lastUsageNanos;
     private boolean closed;
 
     FleetProbe(ServedCluster cluster) {
         this.cluster = cluster;
+        moverWatch = new MoverWatch(cluster.fleet().table().isMoving(), System.nanoTime());
         cluster.fleet().controlLoop().watch(TableWatcher.ofConnects(node -> reconnectedNodes.add(node.id())));
     }
 
@@ -103,42 +94,45 @@ public final class FleetProbe implements AutoCloseable {
         connections.keepOnly(upNodes.stream()
                 .filter(node -> !reconnectedNodes.remove(node.id()))
                 .toList());
-        if (isFirstRefresh || now - lastUsageNanos > USAGE_INTERVAL_NANOS) {
+        boolean isOutdated = isFirstRefresh || table.version() != probedVersion;
+        probedVersion = table.version();
+        List<Node> servers = table.sharedServers().representativesIn(upNodes);
+        if (isOutdated || now - lastUsageNanos > USAGE_INTERVAL_NANOS) {
             lastUsageNanos = now;
-            List<Node> servers = table.sharedServers().representativesIn(upNodes);
             usageByNode.keySet().retainAll(servers.stream().map(Node::id).collect(Collectors.toSet()));
-            usageRequests = CompletableFuture.allOf(servers.stream()
-                    .map(node -> fetchUsage(connections, table, node))
-                    .toArray(CompletableFuture<?>[]::new));
+            usageRequests = fetchUsage(connections, table, servers);
         }
-        if (clientListRequest.isDone() && (isFirstRefresh || now - lastClientListNanos > CLIENT_LIST_INTERVAL_NANOS)) {
+        if (clientListRequest.isDone() && (isOutdated || now - lastClientListNanos > CLIENT_LIST_INTERVAL_NANOS)) {
             lastClientListNanos = now;
-            Stream.concat(
-                            MoveReporter.reportingNodes(table.topology()).stream()
-                                    .filter(upNodes::contains),
-                            upNodes.stream())
-                    .findFirst()
-                    .ifPresent(node -> clientListRequest = fetchClients(connections, table, node));
+            clientListRequest = fetchClients(connections, table, upNodes, servers);
         }
         if (historyRequest.isDone()
                 && (historyVersion != table.version() || historyRequest.isCompletedExceptionally())) {
             historyVersion = table.version();
             historyRequest = CompletableFuture.runAsync(
-                    () -> history = cluster.source()
-                            .history(Math.max(0, table.version() - MAX_HISTORY_VERSIONS + 1), table.version()),
+                    () -> history = VersionReport.of(cluster.source()
+                            .history(Math.max(0, table.version() - MAX_HISTORY_VERSIONS + 1), table.version())),
                     FleetProbe::runOnNewThread);
         }
     }
 
-    /** Returns a future that completes when the node requests of the last {@link #refresh} have finished or failed. */
+    /** Returns a future that completes when the requests of the last {@link #refresh} have finished or failed. */
     synchronized CompletableFuture<?> pendingRefresh() {
-        return CompletableFuture.allOf(usageRequests, clientListRequest);
+        return cluster.fleet().storeAway() == null
+                ? CompletableFuture.allOf(usageRequests, clientListRequest, historyRequest)
+                : CompletableFuture.allOf(usageRequests, clientListRequest);
     }
 
     static void runOnNewThread(Runnable task) {
         Thread thread = new Thread(task, "clockwise-admin-background");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    private CompletableFuture<?> fetchUsage(ProbeConnections connections, RoutingTable table, List<Node> servers) {
+        return CompletableFuture.allOf(servers.stream()
+                .map(node -> fetchUsage(connections, table, node))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<?> fetchUsage(ProbeConnections connections, RoutingTable table, Node node) {
@@ -167,15 +161,46 @@ public final class FleetProbe implements AutoCloseable {
                 });
     }
 
-    private CompletableFuture<?> fetchClients(ProbeConnections connections, RoutingTable table, Node node) {
+    /** Reads one node's client list, if possible that of a node on which a mover would report. */
+    private CompletableFuture<?> fetchClients(
+            ProbeConnections connections, RoutingTable table, List<Node> upNodes, List<Node> servers) {
+        Node reporting = MoveReporter.reportingNodes(table.topology()).stream()
+                .filter(upNodes::contains)
+                .findFirst()
+                .orElse(null);
+        if (reporting == null) {
+            return upNodes.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : readClients(connections, table, upNodes.get(0));
+        }
+        boolean hadMove = observeMover(table) != null;
+        return readClients(connections, table, reporting)
+                // A mover may be about to name its connection, so only a second list shows that there is none.
+                .thenCompose(report -> report.isPresent() || !table.isMoving()
+                        ? CompletableFuture.completedFuture(report)
+                        : delay().thenCompose(unused -> readClients(connections, table, reporting)))
+                // Key counts from before the end of the cleanup would count the moved keys twice.
+                .thenCompose(report -> hadMove && report.isEmpty() && !table.isMoving()
+                        ? CompletableFuture.anyOf(fetchUsage(connections, table, servers), delay())
+                                .handle((usage, failure) -> report)
+                        : CompletableFuture.completedFuture(report))
+                .thenAccept(report -> moverWatch.onClientList(report, System.nanoTime()));
+    }
+
+    /** Updates the connected routers, and returns the mover's report. */
+    private CompletableFuture<Optional<MoveReport>> readClients(
+            ProbeConnections connections, RoutingTable table, Node node) {
         return connections
                 .clientFor(node)
                 .clients()
-                .exceptionally(problem -> List.of())
-                .thenAccept(clients -> peers = new Peers(
-                        !clients.isEmpty(),
-                        List.copyOf(new TreeMap<>(ConnectedRouters.parse(clients, node, table.document())).values()),
-                        MoveReport.findIn(clients)));
+                .whenComplete((clients, failure) -> routers = failure != null
+                        ? List.of()
+                        : List.copyOf(new TreeMap<>(ConnectedRouters.parse(clients, node, table.document())).values()))
+                .thenApply(MoveReport::findIn);
+    }
+
+    private static CompletableFuture<Void> delay() {
+        return new CompletableFuture<Void>().completeOnTimeout(null, CONFIRMATION_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Releases the thread and connections if there has been no recent refresh. */
@@ -192,7 +217,7 @@ public final class FleetProbe implements AutoCloseable {
             clientListRequest = CompletableFuture.completedFuture(null);
             pendingUsageNodes.clear();
             usageByNode.clear();
-            peers = Peers.NONE;
+            routers = List.of();
         }
     }
 
@@ -201,12 +226,17 @@ public final class FleetProbe implements AutoCloseable {
         return usageByNode.get(node.id());
     }
 
-    Peers peers() {
-        return peers;
+    List<ConnectedRouters.RouterEntry> routers() {
+        return routers;
     }
 
-    /** Returns the most recent topology versions, oldest first. */
-    List<HistoryEntry> history() {
+    /** Returns the state of the unfinished move, or null if there is none. */
+    MoverWatch.@Nullable Observation observeMover(RoutingTable table) {
+        return moverWatch.observe(table.isMoving(), System.nanoTime());
+    }
+
+    /** Returns the most recent topology versions, newest first. */
+    List<VersionReport> history() {
         return history;
     }
 

@@ -1,31 +1,34 @@
 package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Node;
-import dev.clockwise.inspect.MoveReport;
+import dev.clockwise.inspect.ConnectedRouters;
 import dev.clockwise.router.health.Health;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.internal.liveness.NodeState;
-import dev.clockwise.router.internal.node.DisconnectReason;
 import dev.clockwise.router.internal.table.RoutingTable;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a fleet at one point in time, for the web UI and {@code /status}.
+ * The measurements of a fleet at one point in time, from which {@link FleetStatusBuilder} builds its status.
  *
- * @param flows the shares of keys that the current move (resharding) transfers between nodes; null if there is no move
- *     or it has cut over
- * @param peers the routers and the mover (the process that runs a move) found in one node's client list
+ * @param mover the state of the unfinished move (resharding), or null if there is none
+ * @param flows the shares of keys that it transfers between nodes; null if there is no move or it has cut over
+ * @param routers the routers found in one node's client list
+ * @param hotKeys all hot keys, busiest first
+ * @param history the most recent topology versions, newest first
  */
 public record FleetSnapshot(
         ServedCluster cluster,
         RoutingTable table,
         List<NodeRow> rows,
         Health health,
+        MoverWatch.@Nullable Observation mover,
         @Nullable KeyFlows flows,
-        FleetProbe.Peers peers,
-        List<BusyKeySnapshot> busiestKeys) {
+        List<ConnectedRouters.RouterEntry> routers,
+        List<BusyKey> hotKeys,
+        List<VersionReport> history) {
 
     /** Minimum number of commands for load ratios to be meaningful. */
     private static final int MIN_COMMANDS = 200;
@@ -44,7 +47,7 @@ public record FleetSnapshot(
      *
      * @param unsharded whether it also owns all unsharded keys, which the shares do not cover
      */
-    public record NodeRow(
+    record NodeRow(
             NodeSnapshot snapshot,
             double share,
             @Nullable Double storedShare,
@@ -57,7 +60,7 @@ public record FleetSnapshot(
             return storedShare == null ? share : storedShare;
         }
 
-        public Node node() {
+        Node node() {
             return snapshot.node();
         }
 
@@ -79,20 +82,20 @@ public record FleetSnapshot(
             return snapshot.replica() != null && !snapshot.replica().member().isInSync();
         }
 
-        public boolean isResyncing() {
+        boolean isResyncing() {
             return snapshot.replica() != null && snapshot.replica().member().isJoining();
         }
     }
 
     /** Returns the problem, if any, that prevents a node from serving its keys. */
-    public Optional<HealthProblem> faultOf(NodeRow row) {
+    Optional<HealthProblem> faultOf(NodeRow row) {
         return health.problems().stream()
                 .filter(problem -> problem.node().equals(row.node()) && problem.isNodeFault())
                 .findFirst();
     }
 
     /** Returns the node state shown in the web UI and {@code /status}. */
-    public String stateOf(NodeRow row) {
+    String stateOf(NodeRow row) {
         return faultOf(row)
                 .map(fault -> switch (fault.cause()) {
                     case NODE_REFUSES, CLUSTER_DOWN -> "refusing";
@@ -102,22 +105,15 @@ public record FleetSnapshot(
                 .orElse(row.snapshot().stateName());
     }
 
-    public boolean isConnectionRefused(NodeRow row) {
-        return cluster.fleet().controlLoop().failsToConnect(row.node(), DisconnectReason.Kind.NOT_LISTENING);
-    }
-
-    public boolean isWaitingForStore(NodeRow row) {
-        return cluster.fleet().controlLoop().failsToConnect(row.node(), DisconnectReason.Kind.STORE_UNREADABLE);
-    }
-
     /** Returns the id of another node whose row has the key count and memory of this node's server, or null. */
-    public @Nullable String countedUnder(NodeRow row) {
+    @Nullable
+    String countedUnder(NodeRow row) {
         String id = table.sharedServers().representativeOf(row.node()).id();
         return id.equals(row.node().id()) ? null : id;
     }
 
     /** Returns the number of recent commands for sharded keys. The unsharded node's part is estimated from its share. */
-    public long shardedCommands() {
+    long shardedCommands() {
         long commands = rows.stream()
                 .filter(row -> !row.unsharded())
                 .mapToLong(row -> row.traffic().commands())
@@ -130,7 +126,7 @@ public record FleetSnapshot(
         return share > 0 ? Math.round(commands / share) : 0;
     }
 
-    public double commandsPerSecond() {
+    double commandsPerSecond() {
         return rows.stream().mapToDouble(row -> row.traffic().rate()).sum();
     }
 
@@ -138,7 +134,7 @@ public record FleetSnapshot(
      * Returns the node's fraction of the {@link #shardedCommands} divided by its share of keys. Null if there is too
      * little data, and for the unsharded node, whose load does not follow from its share.
      */
-    public static @Nullable Double loadRatio(NodeRow row, long shardedCommands) {
+    static @Nullable Double loadRatio(NodeRow row, long shardedCommands) {
         return shardedCommands < MIN_COMMANDS || row.share() == 0 || row.unsharded()
                 ? null
                 : row.traffic().commands() / row.share() / shardedCommands;
@@ -148,7 +144,7 @@ public record FleetSnapshot(
      * Returns a sort key; nodes with higher values are listed first. It is coarse so that the order is stable between
      * refreshes.
      */
-    public static int severity(NodeRow row, long shardedCommands) {
+    static int severity(NodeRow row, long shardedCommands) {
         Double ratio = loadRatio(row, shardedCommands);
         if (row.isDown()
                 || row.isOutOfSync()
@@ -162,22 +158,8 @@ public record FleetSnapshot(
         return ratio != null && busy ? (int) Math.min(999, ratio) : 0;
     }
 
-    /** Returns the progress reported by the running mover, if any. */
-    public Optional<MoveReport> moveReport() {
-        return peers.move();
-    }
-
-    public boolean isMoving() {
-        return table.isMoving() || moveReport().isPresent();
-    }
-
-    /** Returns whether a node's client list was read and contained no mover. */
-    boolean lacksMover() {
-        return peers.clientListRead() && moveReport().isEmpty();
-    }
-
     /** Estimates the number of keys that the node's resync will copy, or returns 0 if unknown. */
-    public long estimateResyncKeys(NodeRow resyncing) {
+    long estimateResyncKeys(NodeRow resyncing) {
         ReplicaSnapshot replica = resyncing.snapshot().replica();
         List<NodeRow> inSyncRows =
                 rows.stream().filter(row -> !row.isOutOfSync()).toList();

@@ -14,11 +14,14 @@ public record HealthReport(
         double readableShare,
         double writableShare,
         String method,
-        Health.@Nullable Unsharded unsharded,
+        @Nullable Unsharded unsharded,
         List<Problem> problems) {
 
     /** Shares are written with nine decimal places, which hides floating-point error. */
     private static final double ROUNDING_SCALE = 1e9;
+
+    /** The node of the unsharded keys, and whether they are served. */
+    public record Unsharded(String node, boolean readable, boolean writable) {}
 
     /**
      * A {@link HealthProblem}.
@@ -38,7 +41,7 @@ public record HealthReport(
                     round(problem.unwritable()));
         }
 
-        public boolean is(HealthCause candidate) {
+        boolean is(HealthCause candidate) {
             return cause.equals(candidate.label());
         }
 
@@ -53,12 +56,13 @@ public record HealthReport(
     }
 
     public static HealthReport of(Health health) {
+        Health.Unsharded keys = health.unsharded();
         return new HealthReport(
                 health.state(),
                 health.readableShare(),
                 health.writableShare(),
                 health.method(),
-                health.unsharded(),
+                keys == null ? null : new Unsharded(keys.node(), keys.readable(), keys.writable()),
                 health.problems().stream().map(Problem::of).toList());
     }
 
@@ -66,11 +70,11 @@ public record HealthReport(
         return Math.round(share * ROUNDING_SCALE) / ROUNDING_SCALE;
     }
 
-    public Stream<Problem> problemsOf(HealthCause cause) {
+    Stream<Problem> problemsOf(HealthCause cause) {
         return problems.stream().filter(problem -> problem.is(cause));
     }
 
-    public boolean has(HealthCause cause) {
+    boolean has(HealthCause cause) {
         return problemsOf(cause).findAny().isPresent();
     }
 

@@ -6,7 +6,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.internal.cluster.ClusterView;
 import dev.clockwise.router.internal.resharding.RenamedNodes;
-import dev.clockwise.topology.internal.json.Json;
 import java.util.List;
 
 /**
@@ -14,13 +13,13 @@ import java.util.List;
  *
  * @param moved the fraction of all keys that change owner
  * @param method how the shares were computed
- * @param transfers the largest transfers
+ * @param flows the largest transfers
  */
-public record KeyFlows(double moved, Method method, List<Transfer> transfers) {
+public record KeyFlows(double moved, Method method, List<Transfer> flows) {
 
     private static final int MAX_TRANSFERS = 400;
 
-    record Transfer(String from, String to, double share) {}
+    public record Transfer(String from, String to, double share) {}
 
     /** Computes the flows between two placements. Returns no flows if they could only be estimated from sample keys. */
     public static KeyFlows between(Placement before, Placement after) {
@@ -48,17 +47,5 @@ public record KeyFlows(double moved, Method method, List<Transfer> transfers) {
                 .map(slots -> new Transfer(slots.from(), slots.to(), (double) slots.count() / ClusterView.SLOTS))
                 .toList();
         return new KeyFlows((double) report.total() / ClusterView.SLOTS, Method.EXACT, transfers);
-    }
-
-    /** Writes the flows into the current JSON object. */
-    public void write(Json json) {
-        json.number("moved", moved)
-                .text("method", method.toString())
-                .objects(
-                        "flows",
-                        transfers,
-                        transfer -> json.text("from", transfer.from())
-                                .text("to", transfer.to())
-                                .number("share", transfer.share()));
     }
 }

@@ -9,6 +9,7 @@ import dev.clockwise.router.internal.redis.RedisRouter;
 import dev.clockwise.router.internal.rejection.RejectionMeter;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.server.RedisListener;
+import dev.clockwise.server.hot.HotKeyOptions;
 import dev.clockwise.topology.TopologySource;
 import java.util.List;
 
@@ -36,6 +37,10 @@ public final class ServedCluster {
 
     public RedisListener listener() {
         return listener;
+    }
+
+    public boolean showsKeyNames() {
+        return listener.hotKeyOptions().names() == HotKeyOptions.Names.SHOWN;
     }
 
     public CommandTarget target() {

@@ -7,7 +7,7 @@ import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.router.internal.table.RoutingTable;
-import dev.clockwise.server.admin.status.RouterView.NodeView;
+import dev.clockwise.server.admin.status.Headline.Advice;
 import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.wire.resp.Value;
 import java.util.List;
@@ -45,11 +45,6 @@ final class StandaloneKind implements FleetKind {
     }
 
     @Override
-    public String incomingMoveTitle(String progress) {
-        return progress;
-    }
-
-    @Override
     public String describeMove(RoutingTable table, String step) {
         if (table.isMoving()) {
             return "Old owners serve the keys until cutover.";
@@ -74,13 +69,13 @@ final class StandaloneKind implements FleetKind {
 
     @Override
     public String addressOption(Topology topology, String id) {
-        String existing = String.valueOf(topology.nodes().get(0).address());
+        String existing = topology.nodes().get(0).address();
         return " --address " + Formatting.shellQuote(id + "=" + SuggestedCommands.addressLike(existing));
     }
 
     @Override
-    public Optional<Advice> failoverAdvice(List<NodeView> down, String restartRemedy, SuggestedCommands commands) {
-        if (down.stream().noneMatch(NodeView::hasSentinels)) {
+    public Optional<Advice> failoverAdvice(List<NodeReport> down, String restartRemedy, SuggestedCommands commands) {
+        if (down.stream().noneMatch(NodeReport::hasSentinels)) {
             return Optional.empty();
         }
         return Optional.of(new Advice(
@@ -92,10 +87,5 @@ final class StandaloneKind implements FleetKind {
     @Override
     public Optional<Advice> outOfSyncAdvice(SuggestedCommands commands) {
         return Optional.empty();
-    }
-
-    @Override
-    public String describeUnreadableKeys(double readableShare) {
-        return HealthHeadlines.percent(1 - readableShare) + " of keys";
     }
 }

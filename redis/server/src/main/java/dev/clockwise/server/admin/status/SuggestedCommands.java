@@ -2,56 +2,55 @@ package dev.clockwise.server.admin.status;
 
 import dev.clockwise.ShardPrefix;
 import dev.clockwise.router.health.HealthCause;
-import dev.clockwise.server.admin.status.RouterView.NodeView;
 import dev.clockwise.topology.internal.document.ShardingFormat;
-import dev.clockwise.topology.internal.text.Formatting;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which commands may be suggested for a fleet. A command must be able to succeed in the state that every router
+ * Decides which commands may be suggested for a fleet. A command must be able to succeed in the state that the router
  * reports, and must not destroy data that would survive by waiting or by starting a stopped server. Each method returns
  * a command line, or an empty string if that is not certain.
- *
- * @param views the views of the routers that responded; not empty
- * @param allResponded whether every router that was queried has responded
  */
-public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
+public record SuggestedCommands(FleetStatus status) {
 
     /** Returns the placeholder for a new server's address, with TLS if the given address has it. */
-    static String addressLike(String address) {
-        return address.regionMatches(true, 0, "rediss://", 0, 9) ? "rediss://HOST:PORT" : "redis://HOST:PORT";
+    static String addressLike(@Nullable String address) {
+        return address != null && address.regionMatches(true, 0, "rediss://", 0, 9)
+                ? "rediss://HOST:PORT"
+                : "redis://HOST:PORT";
     }
 
-    /** Suggests a replacement if the node has been failed over, and all other copies are reachable and in sync. */
-    String replace(NodeView down) {
-        boolean safe = canPublish()
-                && !mayBeReachedByOtherRouters()
-                && views.stream().noneMatch(view -> view.moving() || view.has(HealthCause.NO_IN_SYNC_COPY))
+    /** Returns whether a suggested command is safe regardless of what other routers report. */
+    public static boolean needsNoAgreement(String command) {
+        return command.startsWith("clockwise check ") || command.startsWith("clockwise topology rollback ");
+    }
+
+    /**
+     * Suggests a replacement if the node has been failed over, and all other copies are reachable and in sync. The caller
+     * must rule out that another router reaches the node.
+     */
+    String replace(NodeReport down) {
+        boolean safe = status.move() == null
+                && !status.health().has(HealthCause.NO_IN_SYNC_COPY)
                 && allNodes(node -> node.id().equals(down.id())
-                        ? node.isFailedOver() && node.state() == RouterView.State.DOWN
+                        ? node.isFailedOver() && node.isDown()
                         : node.isUp() && node.isInSync());
-        return commandIf(
-                safe,
-                "move",
-                " --replace" + (down.id().startsWith("-") ? "=" : " ")
-                        + Formatting.shellQuote(down.id() + "=" + addressLike(down.address())));
+        return publishIf(safe, "move", ChangeAdvisor.option("replace", down.id() + "=" + addressLike(down.address())));
     }
 
-    /** Returns whether a node does not respond at all, while routers that were not queried may be connected to the fleet. */
-    boolean mayBeReachedByOtherRouters() {
-        long queried = views.stream().map(RouterView::router).distinct().count();
-        return views.stream().anyMatch(view -> view.connectedRouters() > queried || view.connectedRouters() == 0)
-                && !views.stream()
-                        .allMatch(view -> view.health().problems(HealthCause.NODE_DOWN).stream()
-                                .allMatch(view::isRefused));
+    /** Suggests new, empty servers for embedded nodes whose keys no longer exist. */
+    String renewEmbedded(List<NodeReport> lost) {
+        String options = lost.stream()
+                .map(node -> ChangeAdvisor.option("address", node.id() + "=embedded"))
+                .collect(Collectors.joining());
+        return publishIf(status.move() == null, "plan", options + " --apply");
     }
 
     String recover() {
-        return commandIf(canPublish() && needsRecovery(), "recover", "");
+        return publishIf(needsRecovery(), "recover", "");
     }
 
     /**
@@ -59,81 +58,57 @@ public record SuggestedCommands(List<RouterView> views, boolean allResponded) {
      * still rejoining, it may have their last copy.
      */
     boolean needsRecovery() {
-        return views.stream().allMatch(view -> view.has(HealthCause.NO_IN_SYNC_COPY))
+        return status.health().has(HealthCause.NO_IN_SYNC_COPY)
                 && allNodes(node -> node.isUp() || node.isFlushed())
-                && (allNodes(NodeView::isInSync) || nodes().anyMatch(node -> node.isFlushed() && node.isInSync()));
+                && (allNodes(NodeReport::isInSync)
+                        || status.nodes().stream().anyMatch(node -> node.isFlushed() && node.isInSync()));
     }
 
     /** Suggests canceling the move if its servers are reachable, because that deletes the copies made so far. */
-    public String cancelMove() {
-        return commandIf(canPublish() && allNodes(node -> node.isUp() || node.isFailedOver()), "move", " --cancel");
+    String cancelMove() {
+        return publishIf(allNodes(node -> node.isUp() || node.isFailedOver()), "move", " --cancel");
     }
 
     /** Suggests serving more databases. The command itself checks that their keys are on their owners. */
     String raiseDatabases(int count) {
-        return commandIf(canMove(), "move", " --databases " + count);
+        return publishIf(canMove(), "move", " --databases " + count);
     }
 
     /** Suggests one move that unshards all of the prefixes, if there are any. */
     public String unshard(Stream<ShardPrefix> prefixes) {
         String options =
                 ShardingFormat.unshardOptions(prefixes.distinct().sorted().toList());
-        return commandIf(canMove() && !options.isEmpty(), "move", " " + options);
+        return publishIf(canMove() && !options.isEmpty(), "move", " " + options);
     }
 
     private boolean canMove() {
-        return canPublish() && allNodes(NodeView::isUp) && views.stream().noneMatch(RouterView::moving);
+        return allNodes(NodeReport::isUp) && status.move() == null;
     }
 
-    /** Suggests republishing the owners that were served before an edit that the routers refuse. */
+    /** Suggests republishing the owners that were served before an edit that the router refuses. */
     String undoEdit() {
-        return views.stream()
-                .map(RouterView::rollbackVersion)
-                .filter(Objects::nonNull)
-                .max(Comparator.naturalOrder())
-                .map(version -> commandIf(true, "topology rollback", " " + version + " --yes"))
-                .orElse("");
+        return commandIf(
+                status.rollbackVersion() != null, "topology rollback", " " + status.rollbackVersion() + " --yes");
     }
 
     String listRouters() {
-        return commandIf(canPublish() && allNodes(NodeView::isUp), "topology routers", "");
+        return publishIf(allNodes(NodeReport::isUp), "topology routers", "");
     }
 
     /** Suggests {@code check} if a seed is reachable. */
     String checkCluster() {
-        return views.stream()
-                .filter(view -> view.nodes().stream().anyMatch(node -> view.reaches(node.id()) && isSeed(view, node)))
-                .map(view -> view.target().commandLine("check"))
-                .findFirst()
-                .orElse("");
+        return commandIf(Stream.of(status.topology().split("[/@,?]", -1)).anyMatch(status::reaches), "check", "");
     }
 
-    private static boolean isSeed(RouterView view, NodeView node) {
-        return List.of(view.target().topology().split("[/@,?]", -1)).contains(node.id());
+    private boolean allNodes(Predicate<NodeReport> condition) {
+        return status.nodes().stream().allMatch(condition);
     }
 
-    /** Returns whether every router has responded, can use the store, and serves the same version. */
-    public boolean canPublish() {
-        return allResponded
-                && views.stream()
-                        .allMatch(view -> view.canUseStore()
-                                && view.version() == views.get(0).version());
-    }
-
-    private boolean allNodes(Predicate<NodeView> condition) {
-        return nodes().allMatch(condition);
-    }
-
-    private Stream<NodeView> nodes() {
-        return views.stream().flatMap(view -> view.nodes().stream());
+    private String publishIf(boolean safe, String subcommand, String options) {
+        return commandIf(safe && status.canUseStore(), subcommand, options);
     }
 
     private String commandIf(boolean safe, String subcommand, String options) {
-        return views.stream()
-                .map(RouterView::target)
-                .filter(target -> safe && !target.topology().isEmpty())
-                .map(target -> target.commandLine(subcommand) + options)
-                .findFirst()
-                .orElse("");
+        return safe && !status.topology().isEmpty() ? status.target().commandLine(subcommand) + options : "";
     }
 }

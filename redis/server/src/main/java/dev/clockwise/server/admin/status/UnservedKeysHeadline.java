@@ -33,18 +33,18 @@ final class UnservedKeysHeadline {
                 unserved.keySet().stream().map(database -> "db" + database).toList(), MAX_LISTED);
         int needed = unserved.lastKey() + 1;
         Optional<String> obstacle = unsupportedReason(fleet, needed);
-        return Optional.of(new Headline(
-                Headline.Level.WARNING,
-                "unserved-keys",
-                keys == 1
-                        ? "1 key is in a database that is not served."
-                        : Formatting.count(keys) + " keys are in databases that are not served.",
-                "The servers have keys in " + databases + ", but the topology has \"databases: " + count
-                        + "\". Clients cannot reach them, and they block moves. "
-                        + obstacle.orElse("If they belong to this fleet, raise the count to " + needed + " or more.")
-                        + " Keys of other applications need a server of their own. See docs/reference/databases.md.",
-                null,
-                obstacle.isPresent() ? "" : commands.raiseDatabases(needed)));
+        return Optional.of(Headline.of(
+                        Headline.Level.WARNING,
+                        "unserved-keys",
+                        keys == 1
+                                ? "1 key is in a database that is not served."
+                                : Formatting.count(keys) + " keys are in databases that are not served.",
+                        "The servers have keys in " + databases + ", but the topology has \"databases: " + count
+                                + "\". Clients cannot reach them, and they block moves. "
+                                + obstacle.orElse(
+                                        "If they belong to this fleet, raise the count to " + needed + " or more.")
+                                + " Keys of other applications need a server of their own. See docs/reference/databases.md.")
+                .withCommand(obstacle.isPresent() ? "" : commands.raiseDatabases(needed)));
     }
 
     /** Returns why raising the count is not enough. */

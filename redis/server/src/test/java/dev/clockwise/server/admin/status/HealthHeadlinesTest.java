@@ -2,15 +2,13 @@ package dev.clockwise.server.admin.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.topology.document.DocumentFormat;
-import dev.clockwise.topology.internal.document.ForeignDocument;
+import dev.clockwise.server.json.Json;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RouterViewParserTest {
+class HealthHeadlinesTest {
     @Test
     void refusalIsReadFromItsFieldRegardlessOfTheDetail() {
         assertThat(isRefused(true, "nothing listens")).isTrue();
@@ -54,7 +52,7 @@ class RouterViewParserTest {
     }
 
     private static boolean isRefused(boolean refused, String detail) {
-        RouterView view = parse(with(status("node-down", detail), "connectionRefused", "" + refused));
+        FleetStatus view = parse(with(status("node-down", detail), "connectionRefused", "" + refused));
         return view.isRefused(view.health().problems().get(0));
     }
 
@@ -88,12 +86,10 @@ class RouterViewParserTest {
     }
 
     private static List<Headline> headlines(String status) {
-        return HealthHeadlines.of(new SuggestedCommands(List.of(parse(status)), true), Map.of());
+        return HealthHeadlines.of(parse(status));
     }
 
-    private static RouterView parse(String status) {
-        return RouterViewParser.parse(
-                "router",
-                ForeignDocument.parse(status, "router", DocumentFormat.JSON).mapping("status"));
+    private static FleetStatus parse(String status) {
+        return Json.read(status, FleetStatus.class);
     }
 }
