@@ -457,6 +457,4 @@ public final class ClusterSource implements TopologySource, ClusterFeed {
             loops.close();
         }
     }
-
-    /** {@inheritDoc} */
 }
