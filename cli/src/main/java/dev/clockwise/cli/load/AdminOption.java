@@ -20,7 +20,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
@@ -61,11 +60,7 @@ public final class AdminOption {
 
     private @Nullable List<String> loadUrls;
 
-    private record ErrorReply(String error) {
-        ErrorReply {
-            Objects.requireNonNull(error);
-        }
-    }
+    private record ErrorReply(@Nullable String error) {}
 
     /** Returns whether {@code --admin} was specified. */
     public boolean isGiven() {
@@ -152,6 +147,9 @@ public final class AdminOption {
         try {
             if (status != HttpURLConnection.HTTP_OK) {
                 String error = Json.read(body, ErrorReply.class).error();
+                if (error == null) {
+                    throw new IllegalArgumentException("the response has no error field");
+                }
                 if (status == HttpURLConnection.HTTP_NOT_FOUND) {
                     throw new CliException(
                             adminUrl
