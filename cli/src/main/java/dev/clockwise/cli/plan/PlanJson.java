@@ -18,7 +18,7 @@ import dev.clockwise.server.json.StaleValuesJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A plan, in the JSON output of {@code plan}, {@code move} and {@code topology}. */
+/** A plan, in the JSON output of {@code plan}, {@code clockwise move} and {@code topology}. */
 record PlanJson(
         SideJson before,
         SideJson after,
