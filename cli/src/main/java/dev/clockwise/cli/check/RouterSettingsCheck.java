@@ -8,7 +8,7 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.server.admin.status.FleetStatus;
 import dev.clockwise.server.json.Json;
-import dev.clockwise.topology.internal.json.RedactedAddress;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

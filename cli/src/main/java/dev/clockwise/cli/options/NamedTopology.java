@@ -3,8 +3,8 @@ package dev.clockwise.cli.options;
 import dev.clockwise.Topology;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.topology.document.Revision;
-import dev.clockwise.topology.internal.json.RedactedAddress;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import org.jspecify.annotations.Nullable;
 
 /** A topology revision with its display name. */

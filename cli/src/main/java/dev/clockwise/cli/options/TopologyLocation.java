@@ -17,7 +17,7 @@ import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.HistoryEntry;
 import dev.clockwise.topology.internal.Stores;
 import dev.clockwise.topology.internal.document.DocumentFile;
-import dev.clockwise.topology.internal.json.RedactedAddress;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,7 @@
 package dev.clockwise.cli.terminal;
 
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Json;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
@@ -18,18 +17,9 @@ public abstract class ReportCommand implements Callable<Integer> {
     }
 
     /** Prints the result in the requested format. */
-    protected void print(Runnable text, Consumer<Json> fields) {
-        if (json) {
-            Json.write(terminal.out(), fields);
-        } else {
-            text.run();
-        }
-    }
-
-    /** Prints the result in the requested format. */
     protected void print(Runnable text, Supplier<? extends Record> document) {
         if (json) {
-            dev.clockwise.server.json.Json.write(terminal.out(), document.get());
+            Json.write(terminal.out(), document.get());
         } else {
             text.run();
         }

@@ -11,7 +11,6 @@ class ArchitectureTest extends ModuleArchitecture {
                 TopologySource.class,
                 List.of(
                         "dev.clockwise.topology.text",
-                        "dev.clockwise.topology.json",
                         "dev.clockwise.topology.tls",
                         "dev.clockwise.topology.secret",
                         "dev.clockwise.topology.document",

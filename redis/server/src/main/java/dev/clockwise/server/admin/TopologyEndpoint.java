@@ -18,7 +18,7 @@ import dev.clockwise.server.json.StaleValuesJson;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
-import dev.clockwise.topology.internal.json.RedactedAddress;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.clockwise.Space;
 import dev.clockwise.Topology;
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.internal.hash.HashedPart;
-import dev.clockwise.topology.internal.json.RedactedAddress;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;

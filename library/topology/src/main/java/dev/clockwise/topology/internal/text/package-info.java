@@ -1,8 +1,7 @@
 /**
- * Text formatting and decoding. {@link dev.clockwise.topology.internal.text.Formatting} formats numbers, plurals and lists and
- * escapes untrusted text, for error messages, importers, logs and the CLI. {@code Durations} parses durations.
- *
- * <p>{@link dev.clockwise.topology.internal.text.TextDecoder} decodes user-supplied files.
+ * Conversions between text and values. {@code TextDecoder} decodes users' files. {@code Durations}, {@code Sizes} and
+ * {@code HostAndPort} parse and format their values. {@code Formatting} formats numbers and lists, and escapes untrusted
+ * text, and {@code RedactedAddress} removes credentials.
  */
 @NullMarked
 package dev.clockwise.topology.internal.text;

@@ -1,13 +1,12 @@
 package dev.clockwise.server.admin.http;
 
-import dev.clockwise.topology.internal.json.Json;
+import dev.clockwise.server.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +32,10 @@ public final class AdminResponse {
         this.headers = headers;
     }
 
-    /** Creates a response with a JSON object whose content is written by {@code fields}. */
-    public static AdminResponse json(int status, Consumer<Json> fields) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Json.write(out, fields);
-        return new AdminResponse(status, JSON, out.toByteArray(), null, Map.of());
-    }
-
     /** Creates a response with a JSON document. */
     public static AdminResponse json(int status, Record document) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        dev.clockwise.server.json.Json.write(out, document);
+        Json.write(out, document);
         return new AdminResponse(status, JSON, out.toByteArray(), null, Map.of());
     }
 

@@ -2,8 +2,8 @@ package dev.clockwise.server.admin.status;
 
 import dev.clockwise.Node;
 import dev.clockwise.server.json.OmitIfNull;
-import dev.clockwise.topology.internal.json.RedactedAddress;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,7 @@ package dev.clockwise.server.admin.status;
 import dev.clockwise.Node;
 import dev.clockwise.inspect.MoveReport;
 import dev.clockwise.router.internal.table.RoutingTable;
-import dev.clockwise.topology.internal.json.RedactedAddress;
+import dev.clockwise.topology.internal.text.RedactedAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

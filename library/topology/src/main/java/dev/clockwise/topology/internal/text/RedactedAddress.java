@@ -1,4 +1,4 @@
-package dev.clockwise.topology.internal.json;
+package dev.clockwise.topology.internal.text;
 
 import dev.clockwise.Node;
 import java.util.regex.Pattern;
