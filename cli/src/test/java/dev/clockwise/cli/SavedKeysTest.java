@@ -150,6 +150,8 @@ class SavedKeysTest {
                 Arguments.of("k,\nl,\n", "several columns"),
                 Arguments.of("sep=,\nk\n", "several columns"),
                 Arguments.of("key,hits\nk,1\n", "several columns"),
+                Arguments.of("id,size,ttl\nuser:1,5,3\n", "several columns"),
+                Arguments.of("{\"key\":\"a\"}\n{\"key\":\"b\"}\n", "appears to be JSON"),
                 Arguments.of(OWNERS, "several columns"),
                 Arguments.of("Key\n" + KEYS, "skipped \"Key\" as a header row"));
     }

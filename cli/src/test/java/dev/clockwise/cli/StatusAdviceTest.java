@@ -59,6 +59,40 @@ class StatusAdviceTest {
     }
 
     @Test
+    void nodeThatOnlyOneRouterLacksIsNotCountedWithADeadOne() throws IOException {
+        String partitionedRouter = serve(failoverResponse(TIMEOUT).down("b", "out-of-sync", TIMEOUT));
+        String admins = partitionedRouter + "," + serve(failoverResponse(TIMEOUT));
+
+        assertThat(advice(admins).findValuesAsString("title"))
+                .hasSize(2)
+                .anyMatch(title -> title.startsWith("b is unreachable from " + partitionedRouter))
+                .anyMatch(title -> title.startsWith("a is "));
+    }
+
+    @Test
+    void headlinesThatDifferInACountAreMergedAndKeepTheirCommand() throws IOException {
+        String command = "clockwise move -t t.yaml --databases 4";
+        String admins = serve(
+                new Response().headline("warning", "unserved-keys", "196 keys are not served.", command),
+                new Response().headline("warning", "unserved-keys", "246 keys are not served.", command));
+
+        assertThat(advice(admins)).hasSize(1);
+        assertThat(commands(admins)).containsExactly(command);
+    }
+
+    @Test
+    void stalledMoveIsOneWarningAlsoAtARouterOfTheLastRelease() throws IOException {
+        String cancel = "clockwise move -t t.yaml --cancel";
+        String lastRelease = serve(new Response().headline("working", "move", "33.3 % of keys are moving.", cancel));
+        String admins =
+                lastRelease + "," + serve(new Response().headline("warning", "move", "A move has stalled.", cancel));
+
+        assertThat(status(lastRelease)).startsWith("WARNING").contains("next: " + cancel);
+        assertThat(advice(admins).findValuesAsString("title")).containsExactly("A move has stalled.");
+        assertThat(commands(admins)).containsExactly(cancel);
+    }
+
+    @Test
     void partitionIsDescribedForEachRouterAndNotAsALossOfCopies() throws IOException {
         String servingRouter = serve(failoverResponse(TIMEOUT));
         String partitionedRouter = serve(new Response()
@@ -276,7 +310,7 @@ class StatusAdviceTest {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** One router's report on three replicated nodes. It has only the fields of release 1.4. */
+    /** One router's report on three replicated nodes. Apart from its headlines, it has only the fields of release 1.4. */
     private static final class Response {
         final ObjectNode fleet = (ObjectNode) JsonMapper.shared().readTree("""
                 {"cluster": "cache", "backend": "replicated", "version": 7,
@@ -320,6 +354,15 @@ class StatusAdviceTest {
                 headlines.forEach(headline -> list.add(JsonMapper.shared().readTree(Json.toText(headline))));
             }
             return report;
+        }
+
+        Response headline(String level, String kind, String title, String command) {
+            ((ObjectNode) fleet.at("/headlines/0"))
+                    .put("level", level)
+                    .put("kind", kind)
+                    .put("title", title)
+                    .put("command", command);
+            return this;
         }
 
         Response with(String field, String value) {

@@ -21,7 +21,9 @@ final class KeySyntaxWarning {
 
     /** Keys may contain commas, so only a header row, a quoted or empty cell, or a tab indicates columns. */
     private static final Pattern COLUMNS = Pattern.compile(
-            "(?i)\t|^sep=.$|[\"'][,;] ?[\"'\\d]|[,;]$|^(?=[a-z_ ]*[,;][a-z_ ,;]*$)(.*[,;])?(keys?|name)([,;]|$)");
+            "(?i)\t|^sep=.$|[\"'][,;] ?[\"'\\d]|[,;]$|^(?=[a-z_ ]*[,;][a-z_ ,;]*$)(.*[,;])?(keys?|name|id)([,;]|$)");
+
+    private static final Pattern JSON = Pattern.compile("^[\\[{]\\s*(\".*|\\{.*)?$");
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\x\\p{XDigit}{2}|\\e\\[");
 
@@ -45,9 +47,11 @@ final class KeySyntaxWarning {
         }
     }
 
-    /** Checks a line of a key list for columns and escapes. This is too slow for every line. */
+    /** Checks a line of a key list for JSON, columns and escapes. This is too slow for every line. */
     void inspectLine(String line) {
-        if (COLUMNS.matcher(line).find()) {
+        if (JSON.matcher(line).find()) {
+            warn(line, "appears to be JSON, but is read as one key: extract the keys, for example with jq -r");
+        } else if (COLUMNS.matcher(line).find()) {
             warn(line, "appears to have several columns or items, but is read as one key: keep one key per line");
         } else if (ESCAPE.matcher(line).find()) {
             warn(line, "contains an escape or a color code, which is not decoded: write the plain key");

@@ -280,7 +280,7 @@ public final class MoveCommand implements Callable<Integer> {
         }
         return Durations.parse(value, Duration.ofMillis(1), Duration.ofMinutes(10))
                 .orElseThrow(() -> new CliException("--max-pause must be a duration from 1ms to 10m (was "
-                        + Formatting.quoted(value) + "): write a whole number and a unit, such as 500ms or 5s"));
+                        + Formatting.quoted(value) + "): write a number and a unit, such as 500ms or 5s"));
     }
 
     private int moveSlots(TopologyLocation cluster, MoveOptions options, @Nullable Consumer<String> uriPublisher) {

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -17,6 +18,9 @@ import java.util.stream.Stream;
  * router suggests it.
  */
 final class CombinedAdvice {
+
+    /** These titles have a figure that each router samples by itself. */
+    private static final Set<String> KINDS_WITH_VARYING_TITLE = Set.of("hot", "unserved-keys", "move");
 
     private record Reported(FleetReport router, Headline headline) {}
 
@@ -57,12 +61,14 @@ final class CombinedAdvice {
                 .toList();
     }
 
-    /** The title of a hot key has a sampled share, which differs at each router. */
     private static String topicOf(Headline headline) {
-        return headline.kind().equals("hot") ? headline.kind() : headline.title();
+        return KINDS_WITH_VARYING_TITLE.contains(headline.kind()) ? headline.kind() : headline.title();
     }
 
-    private Advice combine(List<Reported> reports) {
+    private Advice combine(List<Reported> sameTopic) {
+        List<Reported> reports = sameTopic.stream()
+                .sorted(Comparator.comparing(report -> report.headline().level()))
+                .toList();
         List<Headline.Advice> remedies =
                 reports.stream().map(report -> remedyOf(report.headline())).toList();
         boolean isUnanimous = reports.size() == fleet.size();

@@ -31,11 +31,24 @@ record RouterComparison(String name, List<FleetReport> fleet) {
     boolean contradicts(FleetReport router, Headline headline) {
         return switch (headline.kind()) {
             case "down" ->
-                !router.status().unreachableNodes().isEmpty()
-                        && router.status().unreachableNodes().stream().allMatch(this::isReached);
+                isPartitioned(router)
+                        && router.status().unreachableNodes().stream()
+                                .allMatch(node -> isReached(node) || isReportedWithoutPartition(node));
             case "store" -> outdatedStore(router).isPresent();
             default -> false;
         };
+    }
+
+    private boolean isPartitioned(FleetReport router) {
+        return router.status().unreachableNodes().stream().anyMatch(this::isReached);
+    }
+
+    /** Returns whether a router whose own advice is kept also reports the node as down. */
+    private boolean isReportedWithoutPartition(NodeReport node) {
+        return fleet.stream()
+                .filter(router -> !isPartitioned(router))
+                .flatMap(router -> router.status().unreachableNodes().stream())
+                .anyMatch(down -> down.id().equals(node.id()));
     }
 
     private boolean isReached(NodeReport node) {

@@ -16,6 +16,9 @@ public record HistoryEntry(Optional<Instant> when, String who, String command, R
     /** The {@link #command} of a router that has aborted a move at its deadline. Part of the stored format. */
     public static final String HOLD_EXPIRED_COMMAND = "router: the hold is past its deadline";
 
+    /** Follows the {@link #command} of a mover that has cancelled its move on request, as after Ctrl-C. */
+    public static final String INTERRUPTED_SUFFIX = " # interrupted";
+
     /** Returns the version of the document. */
     public long version() {
         return revision.version();

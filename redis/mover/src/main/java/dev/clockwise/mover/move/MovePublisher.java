@@ -64,8 +64,10 @@ final class MovePublisher {
     /** Publishes a revision if the store is at the preceding version. */
     Revision publish(Revision next) {
         long start = waiter.nanoTime();
+        boolean isInterrupt = waiter.isStopped() && next.next().isEmpty() && !next.equals(cutover);
+        String recorded = isInterrupt ? command + HistoryEntry.INTERRUPTED_SUFFIX : command;
         try {
-            waiter.awaitIgnoringStop(source.propose(next.version() - 1, next, command));
+            waiter.awaitIgnoringStop(source.propose(next.version() - 1, next, recorded));
         } catch (VersionConflictException e) {
             throw MoveException.retryable(describeChange(e.actual()));
         } catch (DocumentException e) {

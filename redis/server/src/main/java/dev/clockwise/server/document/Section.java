@@ -205,7 +205,7 @@ record Section(Mapping fields, String sectionLabel, Path directory) {
 
     /** Returns the text of a whole number with a unit. A leading zero is refused, because YAML may mean octal by it. */
     private static Optional<String> wholeQuantity(Value value) {
-        return value instanceof Value.Scalar scalar && scalar.text().matches("(0|[1-9][0-9]*)[A-Za-z]+")
+        return value instanceof Value.Scalar scalar && scalar.text().matches("(0|[1-9][0-9]*)(ms|s|m|h|[KMG]?B)")
                 ? Optional.of(scalar.text())
                 : Optional.empty();
     }

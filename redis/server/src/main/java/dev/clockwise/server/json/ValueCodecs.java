@@ -1,7 +1,9 @@
 package dev.clockwise.server.json;
 
 import dev.clockwise.Node;
-import java.lang.reflect.Method;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.List;
@@ -85,23 +87,31 @@ final class ValueCodecs extends ReaderWriterProvider {
         }
     }
 
-    private record Field(SerializedString name, Method accessor, boolean inline, boolean omitIfNull) {
+    private record Field(SerializedString name, MethodHandle accessor, boolean inline, boolean omitIfNull) {
         static Field of(RecordComponent component) {
-            Method accessor = component.getAccessor();
-            accessor.setAccessible(true); // most records are private to their command
-            return new Field(
-                    new SerializedString(component.getName()),
-                    accessor,
-                    component.isAnnotationPresent(Inline.class),
-                    component.isAnnotationPresent(OmitIfNull.class));
+            try {
+                // Most records are private to their command.
+                MethodHandle accessor = MethodHandles.privateLookupIn(
+                                component.getDeclaringRecord(), MethodHandles.lookup())
+                        .unreflect(component.getAccessor());
+                return new Field(
+                        new SerializedString(component.getName()),
+                        accessor.asType(MethodType.genericMethodType(1)),
+                        component.isAnnotationPresent(Inline.class),
+                        component.isAnnotationPresent(OmitIfNull.class));
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException("cannot access " + component, e);
+            }
         }
 
         @Nullable
         Object valueIn(Object record) {
             try {
-                return accessor.invoke(record);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("cannot read " + accessor, e);
+                return accessor.invokeExact(record);
+            } catch (RuntimeException | Error e) {
+                throw e;
+            } catch (Throwable e) {
+                throw new IllegalStateException("cannot read " + name, e);
             }
         }
     }

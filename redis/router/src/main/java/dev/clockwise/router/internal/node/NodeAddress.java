@@ -107,7 +107,7 @@ public record NodeAddress(
         if (parsed != null) {
             return parsed;
         }
-        Matcher parts = PARTS.matcher(text.contains("://") ? text : "redis://" + bracketed(text));
+        Matcher parts = PARTS.matcher(text.contains("://") ? text : "redis://" + bracketIpv6Host(text));
         if (!parts.matches()) {
             throw invalidAddress(node);
         }
@@ -149,7 +149,7 @@ public record NodeAddress(
     }
 
     /** Adds brackets to an IPv6 address that has no port. */
-    private static String bracketed(String text) {
+    private static String bracketIpv6Host(String text) {
         boolean ipv6 = text.indexOf(':') != text.lastIndexOf(':') && !text.startsWith("[");
         return ipv6 ? "[" + text + "]" : text;
     }

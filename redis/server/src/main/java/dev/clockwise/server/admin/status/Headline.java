@@ -29,7 +29,7 @@ public record Headline(
         @OmitIfNull @Nullable Advice ifAllRoutersAgree) {
 
     /** The kinds that make a fleet without health problems unhealthy. */
-    private static final Set<String> ALERT_KINDS = Set.of("rejections", "unserved-keys", "move-stalled", "move-failed");
+    private static final Set<String> ALERT_KINDS = Set.of("rejections", "unserved-keys", "move-failed");
 
     /** Ids often differ in a few characters anywhere, so only absurdly long ones are abbreviated. */
     private static final int MAX_ID_LENGTH = 260;
@@ -75,7 +75,9 @@ public record Headline(
 
     /** Returns whether {@code clockwise status} reports a warning for this headline, although all keys are served. */
     public boolean isAlert() {
-        return ALERT_KINDS.contains(kind);
+        // A router of release 1.4 marks a stalled move only by the command that cancels it.
+        boolean isStalledMove = kind.equals("move") && (level == Level.WARNING || !command.isEmpty());
+        return isStalledMove || ALERT_KINDS.contains(kind);
     }
 
     /** Formats a node's id for a message. */

@@ -62,7 +62,7 @@ final class MoveHeadline {
                         Level.WARNING,
                         "move-failed",
                         "The last move failed.",
-                        "It gave up or was interrupted before its cutover, so no key has changed its owner. The output of"
+                        "It ended before its cutover, so no key has changed its owner. The output of"
                                 + " clockwise move has the cause. Fix it, and run the move again. This is shown for "
                                 + FAILURE_WARNING_DURATION.toMinutes() + " minutes.")
                 .withSince(end.when());
@@ -72,7 +72,7 @@ final class MoveHeadline {
         boolean isStuck = status.health().has(HealthCause.MOVE_STUCK); // that headline has the same command
         return Headline.of(
                         Level.WARNING,
-                        "move-stalled",
+                        "move",
                         "A move has stalled.",
                         "Its mover has stopped or is cut off, and the old owners keep the keys. " + nodes
                                 + "Rerun or cancel the move once the store and the nodes are reachable. See " + GUIDE

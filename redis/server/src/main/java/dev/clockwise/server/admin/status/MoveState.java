@@ -12,9 +12,9 @@ public enum MoveState {
     UNKNOWN,
     /** The new owners serve the keys. */
     FINISHED,
-    /** The move has ended before its cutover, through an error or an interrupt. */
+    /** The move has ended before its cutover, through an error. */
     FAILED,
-    /** An operator has ended the move with {@code move --cancel} or an edit. */
+    /** An operator has ended the move with {@code move --cancel}, Ctrl-C or an edit. */
     CANCELLED;
 
     @Override

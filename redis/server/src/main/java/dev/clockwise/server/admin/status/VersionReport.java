@@ -58,7 +58,9 @@ public record VersionReport(
         if (entry.revision().completes(previous)) {
             return MoveState.FINISHED;
         }
-        return entry.when().isEmpty() || CANCEL_OPTION.matcher(entry.command()).find()
+        return entry.when().isEmpty()
+                        || CANCEL_OPTION.matcher(entry.command()).find()
+                        || entry.command().endsWith(HistoryEntry.INTERRUPTED_SUFFIX)
                 ? MoveState.CANCELLED
                 : MoveState.FAILED;
     }

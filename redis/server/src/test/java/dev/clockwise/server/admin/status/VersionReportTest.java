@@ -33,6 +33,8 @@ class VersionReportTest {
                 .contains(MoveState.FAILED);
         assertThat(lastOutcome("clockwise move --cancel", COPYING, COPYING.then(BEFORE)))
                 .contains(MoveState.CANCELLED);
+        assertThat(lastOutcome(MOVE + HistoryEntry.INTERRUPTED_SUFFIX, COPYING, COPYING.then(BEFORE)))
+                .contains(MoveState.CANCELLED);
     }
 
     @Test

@@ -93,11 +93,11 @@ public enum CommandTrait {
     CHANGES_ONLY_EXPIRY("expire pexpire expireat pexpireat persist"),
     /** Adds no element to an existing value: it replaces its target, or creates a consumer group or consumer. */
     ADDS_NO_ELEMENTS(
-            "getset copy bitop sort georadius georadiusbymember xgroup|create xgroup|createconsumer" + " *store"),
+            "getset copy bitop sort georadius georadiusbymember xgroup|create xgroup|createconsumer restore *store"),
     /** Changes the hash fields that it lists, each followed by a value. */
     TAKES_FIELD_VALUE_PAIRS("hset hmset hsetnx hincrby hincrbyfloat"),
     /** Changes only members or fields that are among its arguments. */
-    TAKES_MEMBER_LIST("sadd srem zrem hdel hgetdel hgetex hsetex hexpire hpexpire hexpireat hpexpireat" + " hpersist");
+    TAKES_MEMBER_LIST("sadd srem zrem hdel hgetdel hgetex hsetex hexpire hpexpire hexpireat hpexpireat hpersist");
 
     @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable set
     private final Set<String> names;
