@@ -10,6 +10,7 @@ import dev.clockwise.testkit.RunningPeer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
+import dev.clockwise.topology.internal.HistoryEntry;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -144,6 +145,11 @@ class MoveUnderTrafficTest {
         assertThat(TopologyDocument.readRevision(Path.of(file)))
                 .returns(before, Revision::topology)
                 .returns(Revision.State.PLAIN, Revision::state);
+        assertThat(CommandRun.of("topology", "show", "-t", file, "--json")
+                        .json()
+                        .get("command")
+                        .asString())
+                .endsWith(HistoryEntry.INTERRUPTED_SUFFIX);
 
         for (String change : List.of("--remove=node-1", "--reverse")) {
             CommandRun move = CommandRun.of("move", "-t", file, change, "--yes", "--patience=10");

@@ -291,6 +291,8 @@ class SavedKeysTest {
         assertThat(run("diff RING --owners -", OWNERS.replaceAll("(?m)^[^\t\n]+", "\"$0\""))
                         .err())
                 .contains("warning: standard input: ", "is in quotes");
+        assertThat(run("diff RING --owners -", "键\t节点\n" + OWNERS).err())
+                .contains("warning: standard input: ", "may be a header row");
         assertThat(run("diff RING --owners -", OWNERS.replace("\n", "\tx\n")).err())
                 .contains("warning: standard input: ", "has several columns");
         assertThat(run("diff RING --owners -", OWNERS.replace("\t", " \t")).err())

@@ -81,6 +81,20 @@ class StatusAdviceTest {
     }
 
     @Test
+    void hotKeyDoesNotHideARunningMoveFromTheFirstLine() throws IOException {
+        Response response = new Response().headline("warning", "hot", "A hot key causes 90.0 % of a’s load.", "");
+        ObjectNode hotKey = ((ObjectNode) response.fleet.at("/headlines/0")).deepCopy();
+        response.headline("working", "move", "20.0 % of keys are moving.", "")
+                .fleet
+                .withArray("headlines")
+                .insert(0, hotKey);
+
+        assertThat(CommandRun.expecting(0, "status --admin " + serve(response)).text())
+                .startsWith("HEALTHY: 20.0 % of keys are moving.")
+                .contains("A hot key causes");
+    }
+
+    @Test
     void stalledMoveIsOneWarningAlsoAtARouterOfTheLastRelease() throws IOException {
         String cancel = "clockwise move -t t.yaml --cancel";
         String lastRelease = serve(new Response().headline("working", "move", "33.3 % of keys are moving.", cancel));

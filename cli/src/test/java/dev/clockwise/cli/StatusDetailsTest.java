@@ -4,6 +4,7 @@ import static dev.clockwise.testkit.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.Step;
@@ -113,6 +114,62 @@ class StatusDetailsTest {
         assertThat(status + json).doesNotContain("s3cret");
         eventually(() -> assertThat(statusJson(router).at("/lastMove/outcome").asString(""))
                 .isEqualTo("cancelled"));
+    }
+
+    @Test
+    void replacementOfADeadReplicaDoesNotInheritItsFault() throws Exception {
+        fleet.writeTopology(Revision.of(TestFleet.ring(fleet.startNodes(3))));
+        operator.run(0, "move --yes --replicas 2");
+        ServedRouter router = operator.startRouter();
+        TestClient client = router.openClient();
+        client.call(
+                IntStream.range(0, 6000).mapToObj(i -> " k" + i + " v").collect(Collectors.joining("", "MSET", "")));
+        fleet.kill("c");
+        eventually(() -> assertThat(status(router)).contains("Replicas are serving"));
+        String replace = "move --yes --patience 10 --throttle 20keys/s --replace c=127.0.0.1:"
+                + fleet.startServer().port();
+        CompletableFuture<CommandRun> move =
+                CompletableFuture.supplyAsync(() -> operator.run(1, replace), task -> new Thread(task).start());
+
+        try {
+            eventually(() -> {
+                JsonNode status = router.json("/page/fleet");
+                assertThat(status.at("/move/done").asLong(0)).isPositive();
+                assertThat(status.at("/health/writableShare").asDouble()).isOne();
+            });
+            for (int i = 0; i < 30; i++) {
+                assertThat(client.call("SET k" + i + " w")).isEqualTo("+OK\r\n");
+            }
+        } finally {
+            operator.run(0, "move --cancel --patience 10");
+            move.join();
+        }
+    }
+
+    @Test
+    void hotKeyIsShownBesideAnOutageAndRanksBelowALoss() throws Exception {
+        Topology topology = TestFleet.ring(fleet.startNodes(2));
+        fleet.writeTopology(Revision.of(topology));
+        ServedRouter router = operator.startRouter();
+        TestClient client = router.openClient();
+        String other = Placement.of(topology).owner("hot").id().equals("a") ? "b" : "a";
+        assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
+
+        fleet.kill(other);
+        eventually(() -> assertThat(kindsWithHotKey(router, client)).containsExactly("down", "hot"));
+        fleet.restart(other);
+        eventually(() -> assertThat(kindsWithHotKey(router, client)).containsExactly("data-lost", "hot"));
+        fleet.writeTopology(Revision.of(5, topology)
+                .thenCopying(
+                        topology.plus(TestFleet.node("c", fleet.startServer().port()))));
+        eventually(() -> assertThat(kindsWithHotKey(router, client)).containsExactly("data-lost", "move", "hot"));
+    }
+
+    private static List<String> kindsWithHotKey(ServedRouter router, TestClient client) throws Exception {
+        for (int i = 0; i < 2000; i++) {
+            client.call("GET hot");
+        }
+        return router.json("/page/fleet").get("headlines").findValuesAsString("kind");
     }
 
     @Test

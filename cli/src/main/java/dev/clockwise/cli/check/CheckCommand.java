@@ -79,7 +79,7 @@ public final class CheckCommand extends ReportCommand {
     @Option(
             names = "--load",
             paramLabel = "ID=VALUE,…",
-            description = "Measured load of every active node, in any unit. Used to propose weights.")
+            description = "Measured load of every active node, as numbers or sizes. Used to propose weights.")
     private List<String> load = List.of();
 
     @Option(

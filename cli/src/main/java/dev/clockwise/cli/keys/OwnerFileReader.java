@@ -82,8 +82,7 @@ public final class OwnerFileReader {
         format = detected;
         int start = 0;
         for (int i = 0; i < head.size() && !source.raw(); i++) {
-            List<String> cells = detected.split(head.get(i));
-            if (cells.size() == 2 && isNodeId.test(parseOwner(cells.get(1)))) {
+            if (namesNode(head.get(i), detected)) {
                 break;
             }
             if (head.get(i).length() <= MAX_HEADER_LENGTH
@@ -94,7 +93,21 @@ public final class OwnerFileReader {
             }
         }
         lineNumber = start;
-        head.subList(start, head.size()).forEach(line -> parseRow(line, detected));
+        List<String> rows = head.subList(start, head.size());
+        rows.forEach(line -> parseRow(line, detected));
+        if (start == 0
+                && !source.raw()
+                && rows.size() > 2
+                && !rows.get(0).isBlank()
+                && !namesNode(rows.get(0), detected)
+                && rows.stream().skip(1).allMatch(line -> namesNode(line, detected))) {
+            syntaxWarning.warn(decode(rows.get(0)), "names no node, and may be a header row: remove it");
+        }
+    }
+
+    private boolean namesNode(String line, OwnerRowFormat rowFormat) {
+        List<String> cells = rowFormat.split(line);
+        return cells.size() == 2 && isNodeId.test(parseOwner(cells.get(1)));
     }
 
     private void parseRow(String line, OwnerRowFormat rowFormat) {

@@ -28,7 +28,12 @@ record FleetReport(String adminUrl, FleetStatus status) {
                 disagreesWithAny(all)
                         ? RouterComparison.DISAGREEMENT_TITLE
                         : firstAlert().orElseThrow().title();
-            case "healthy" -> first.level() == Headline.Level.WARNING ? "All keys are served." : first.title();
+            case "healthy" ->
+                status.headlines().stream()
+                        .filter(headline -> headline.level() != Headline.Level.WARNING)
+                        .map(Headline::title)
+                        .findFirst()
+                        .orElse("All keys are served.");
             default -> first.title();
         };
     }

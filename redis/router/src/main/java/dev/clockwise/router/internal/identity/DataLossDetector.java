@@ -99,6 +99,10 @@ public final class DataLossDetector {
     private final LongSupplier nanoClock;
     private Map<String, Server> serversById = Map.of();
     private Map<String, Server> joiningById = Map.of();
+
+    /** The servers that are no longer watched, as after replication was enabled, but whose loss is still reported. */
+    private final Map<String, Server> formerById = new HashMap<>();
+
     private final Map<String, Long> countsById = new HashMap<>();
 
     public DataLossDetector(Supplier<Instant> clock, LongSupplier nanoClock) {
@@ -113,6 +117,9 @@ public final class DataLossDetector {
     public synchronized void watch(List<Node> nodes, List<Node> joining) {
         Map<String, Server> serving = serversOf(nodes);
         joiningById = serversOf(joining);
+        formerById.putAll(serversById);
+        formerById.keySet().removeAll(serving.keySet());
+        formerById.values().removeIf(server -> server.reported == null || !isRecent(server.reported));
         serversById = serving;
         countsById.keySet().retainAll(serversById.keySet());
     }
@@ -255,6 +262,8 @@ public final class DataLossDetector {
     /** Returns the node's latest loss, if it was within the {@link #REPORT_DURATION} and the data was not restored. */
     public synchronized Optional<HealthProblem> problemOf(Node node) {
         return serverOf(node)
+                .or(() -> Optional.ofNullable(formerById.get(node.id()))
+                        .filter(server -> server.address.equals(ExpectedIdentities.serverOf(node))))
                 .filter(server -> !server.restored)
                 .map(server -> server.reported)
                 .filter(this::isRecent)

@@ -275,12 +275,12 @@ public final class IdentityGuard {
         return losses.countOf(node);
     }
 
-    /** Returns the problems of unreplicated nodes that are served although their servers may be wrong or have lost data. */
+    /** Returns the problems of nodes that are served although their servers may be wrong or have lost data. */
     public List<HealthProblem> problems(RoutingTable table) {
         List<HealthProblem> problems = new ArrayList<>();
         Map<String, Node> nodesByRunId = new HashMap<>();
+        table.active().forEach(node -> losses.problemOf(node).ifPresent(problems::add));
         for (Node node : unreplicatedNodes(table)) {
-            losses.problemOf(node).ifPresent(problems::add);
             verifier.lastVerdict(node).ifPresent(last -> {
                 Node other = nodesByRunId.putIfAbsent(last.identity().runId(), node);
                 if (last.status() == Status.UNVERIFIED && expectsMark(node)) {

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -172,11 +173,19 @@ final class ImpactCalculator {
         replicas.load(membership, key);
         HealthProblem problem = null;
         for (int i = 0; i < replicas.size() && problem == null; i++) {
-            problem = replicas.holder(i).receivesWrites()
-                    ? problemAt(replicas.holder(i).node(), isRead)
-                    : null;
+            Node node = replicas.holder(i).node();
+            boolean isJoining = i >= replicas.copyCount() && !isActiveServer(node);
+            problem = replicas.holder(i).receivesWrites() && !isJoining ? problemAt(node, isRead) : null;
         }
         return problem;
+    }
+
+    /** A fault is that of an active server. The server that replaces it in a move has the same id. */
+    private boolean isActiveServer(Node node) {
+        return table.topology()
+                .node(node.id())
+                .filter(active -> Objects.equals(active.address(), node.address()))
+                .isPresent();
     }
 
     private @Nullable HealthProblem problemOf(Route route, boolean isRead) {

@@ -68,6 +68,19 @@ class DataLossDetectorTest {
     }
 
     @Test
+    void lossIsStillShownOnceTheServerIsReplicated() {
+        hash.clear();
+        runChecks();
+        first.watch(List.of(), List.of());
+        first.watch(List.of(), List.of());
+
+        assertThat(detailOf(first)).isPresent();
+        assertThat(first.problemOf(NODE.withAddress("redis://127.0.0.1:2"))).isEmpty();
+        elapsed = Duration.ofHours(2);
+        assertThat(detailOf(first)).isEmpty();
+    }
+
+    @Test
     void lossThatSeveralConnectionsNoticeCountsOnceAndTheNextLossCountsAgain() {
         hash.clear();
         ServerIdentity unmarked = identity();

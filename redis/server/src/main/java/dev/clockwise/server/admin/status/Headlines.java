@@ -1,6 +1,5 @@
 package dev.clockwise.server.admin.status;
 
-import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.internal.command.Compatibility;
 import dev.clockwise.router.internal.liveness.NodeState;
 import dev.clockwise.router.internal.rejection.RejectionMeter;
@@ -33,10 +32,7 @@ final class Headlines {
                         hotKey(fleet))
                 .flatMap(Optional::stream);
         List<Headline> headlines = Stream.concat(HealthHeadlines.of(status).stream(), others)
-                // A loss is shown for a long time, so the progress of a move comes first.
-                .sorted(Comparator.comparing((Headline headline) ->
-                                status.move() != null && headline.kind().equals(HealthCause.DATA_LOST.label()))
-                        .thenComparing(Headline::level))
+                .sorted(Comparator.comparing(Headline::level))
                 .collect(Collectors.toCollection(ArrayList::new));
         if (fleet.cluster().listener().compatibility().splitsWithoutTag(fleet.table())) {
             // This warning is permanent, so it comes last.
@@ -112,11 +108,9 @@ final class Headlines {
     }
 
     private static Optional<Headline> hotKey(FleetSnapshot fleet) {
-        if (fleet.health().readableShare() < 1) {
-            return Optional.empty(); // an unreadable key also drops out of the near cache
-        }
+
         return fleet.hotKeys().stream()
-                .filter(key -> !key.cached())
+                .filter(key -> !key.cached() && !mayBeUnreadable(key, fleet))
                 .findFirst()
                 .map(key -> Headline.of(
                                 Level.WARNING,
@@ -127,6 +121,13 @@ final class Headlines {
                                         ? "Changing weights will not help. The key is mostly read: use the near cache."
                                         : "Changing weights will not help. Split the key into several keys in your application.")
                         .withSince(key.hotSince()));
+    }
+
+    /** An unreadable key also drops out of the near cache, which would then be a wrong remedy. */
+    private static boolean mayBeUnreadable(BusyKey key, FleetSnapshot fleet) {
+        return fleet.health().problems().stream()
+                .anyMatch(problem -> problem.unreadable() > 0
+                        && (problem.node().isNone() || problem.node().id().equals(key.node())));
     }
 
     private static Headline healthy(FleetSnapshot fleet) {
