@@ -21,9 +21,9 @@ final class KeySyntaxWarning {
 
     /** Keys may contain commas, so only a header row, a quoted or empty cell, or a tab indicates columns. */
     private static final Pattern COLUMNS = Pattern.compile(
-            "(?i)\t|^sep=.$|[\"'][,;] ?[\"'\\d]|[,;]$|^(?=[a-z_ ]*[,;][a-z_ ,;]*$)(.*[,;])?(keys?|name|id)([,;]|$)");
+            "(?i)\t|^sep=.$|[\"'][,;] ?[\"'\\d]|[,;]$|^(?=[a-z_ ]*[,;][a-z_ ,;]*$)(.*[,;])?(keys?|name|^id)([,;]|$)");
 
-    private static final Pattern JSON = Pattern.compile("^[\\[{]\\s*(\".*|\\{.*)?$");
+    private static final Pattern JSON = Pattern.compile("^\\{ *\".*}$");
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\x\\p{XDigit}{2}|\\e\\[");
 
