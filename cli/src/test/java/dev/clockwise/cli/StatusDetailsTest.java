@@ -8,11 +8,13 @@ import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
 import dev.clockwise.mover.move.Step;
+import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.ServedRouter;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.wire.internal.reply.InfoReply;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -153,7 +155,13 @@ class StatusDetailsTest {
         ServedRouter router = operator.startRouter();
         TestClient client = router.openClient();
         String other = Placement.of(topology).owner("hot").id().equals("a") ? "b" : "a";
-        assertThat(client.call("DBSIZE")).isEqualTo(":0\r\n");
+        // A loss is noticed by a missing mark, so the router must first write the mark and read it back.
+        eventually(() -> assertThat(fleet.callNode(other, "HVALS " + ReservedKeys.REPLICATION))
+                .contains("confirmed"));
+        fleet.callNode(other, "CONFIG RESETSTAT");
+        eventually(() -> assertThat(InfoReply.parse(fleet.callNode(other, "INFO commandstats"))
+                        .number("cmdstat_hgetall"))
+                .isGreaterThan(2));
 
         fleet.kill(other);
         eventually(() -> assertThat(kindsWithHotKey(router, client)).containsExactly("down", "hot"));
