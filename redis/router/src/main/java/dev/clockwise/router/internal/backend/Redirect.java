@@ -97,6 +97,11 @@ public record Redirect(Kind kind, ErrorReply error) {
         return WRITE_REJECTED.matcher(error.text()).matches();
     }
 
+    /** Returns whether the node serves the slot, but some of its keys may be on another node. */
+    public boolean isSlotMigrating() {
+        return kind == Kind.ASK || kind == Kind.TRY_AGAIN;
+    }
+
     /** Returns whether the error specifies the node to retry on. */
     public boolean hasTarget() {
         return kind == Kind.MOVED || kind == Kind.ASK;

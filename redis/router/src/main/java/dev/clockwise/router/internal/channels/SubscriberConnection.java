@@ -5,6 +5,7 @@ import dev.clockwise.router.internal.backend.DedicatedConnection;
 import dev.clockwise.router.internal.backend.Redirect;
 import dev.clockwise.router.internal.connection.PushListener;
 import dev.clockwise.router.internal.error.ErrorPrefix;
+import dev.clockwise.router.internal.error.ErrorReply;
 import dev.clockwise.router.internal.error.Remedy;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.node.NodeClient;
@@ -68,19 +69,17 @@ final class SubscriberConnection implements PushListener {
             if (error == null) {
                 topic.onConfirmed(subscription);
             } else {
-                NodeClient.CommandFailure failed = NodeClient.CommandFailure.of(error);
-                Redirect redirect = hub.backend().redirects().parse(failed.error());
-                if (redirect != null && topic.onRedirect(this, subscription, redirect)) {
-                    hub.scheduleResubscribe(topic, node());
-                } else {
-                    topic.onSubscribeFailed(
-                            this,
-                            subscription,
-                            redirect == null ? failed.clientError() : redirect.clientError(),
-                            !failed.isErrorReply());
-                }
+                onSubscribeFailed(topic, subscription, NodeClient.CommandFailure.of(error));
             }
         });
+    }
+
+    private void onSubscribeFailed(Topic topic, Topic.NodeSubscription subscription, NodeClient.CommandFailure failed) {
+        Redirect redirect = hub.backend().redirects().parse(failed.error());
+        ErrorReply error = redirect == null ? failed.clientError() : redirect.clientError();
+        if (!topic.tryRetry(this, subscription, redirect, error)) {
+            topic.onSubscribeFailed(this, subscription, error, !failed.isErrorReply());
+        }
     }
 
     /** Unsubscribes from a topic on the node. */
@@ -144,7 +143,7 @@ final class SubscriberConnection implements PushListener {
     private void onServerUnsubscribe(String channel) {
         for (Topic topic : List.copyOf(topics)) {
             if (topic.kind() == Topic.Kind.SHARD && topic.name().equals(channel)) {
-                if (hub.maxFailoverRetries() > 0) {
+                if (hub.failoverWaitNanos() > 0) {
                     topic.resubscribe(this);
                 } else {
                     topics.remove(topic);

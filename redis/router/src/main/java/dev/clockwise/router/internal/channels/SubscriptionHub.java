@@ -47,8 +47,6 @@ public final class SubscriptionHub implements TableWatcher {
      */
     private static final long UNSUBSCRIBE_DELAY_SECONDS = 10;
 
-    private static final long REDIRECT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
     private final FleetLoop loop;
     private final Function<RoutingTable, Backend> backends;
     private final SubscribeBarrier barrier;
@@ -161,7 +159,6 @@ public final class SubscriptionHub implements TableWatcher {
 
     /** Subscribes to a topic on every node that can deliver its messages. */
     void subscribeOnOwners(RoutingTable table, Topic topic) {
-
         SubscriberConnection source = topic.source;
         if (source != null && !table.afterMove().receivesBroadcasts(source.node())) {
             if (table.broadcastsMessages()) {
@@ -180,19 +177,19 @@ public final class SubscriptionHub implements TableWatcher {
         }
     }
 
-    /** Refreshes the topology after a redirect, and retries the subscription after a delay. */
-    void scheduleResubscribe(Topic topic, Node from) {
+    /** Refreshes the topology after a failed subscription, and retries it after a delay. */
+    void scheduleResubscribe(Topic topic, Node from, long delayNanos) {
         backend().redirects().refreshTopology(from);
-        loop.schedule(REDIRECT_DELAY_NANOS, () -> {
+        loop.schedule(delayNanos, () -> {
             if (!topic.isClosed()) {
                 subscribeOnOwners(loop.table(), topic);
             }
         });
     }
 
-    /** Returns how many times a subscription may be retried while it waits for a failover. */
-    long maxFailoverRetries() {
-        return backend().redirects().failoverWait().toNanos() / REDIRECT_DELAY_NANOS;
+    /** Returns how long a subscription may wait for a failover. */
+    long failoverWaitNanos() {
+        return backend().redirects().failoverWait().toNanos();
     }
 
     private SubscriberConnection connectionTo(RoutingTable table, Node node) {

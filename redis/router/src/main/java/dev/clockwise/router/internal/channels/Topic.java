@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.router.internal.backend.Redirect;
 import dev.clockwise.router.internal.error.ErrorReply;
 import dev.clockwise.router.internal.error.RouterError;
+import dev.clockwise.router.internal.io.Backoff;
 import dev.clockwise.router.internal.io.Futures;
 import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.internal.route.KeyOwners;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +80,10 @@ final class Topic {
         private boolean hasMessages;
     }
 
-    private static final int MAX_REDIRECTS = 100;
+    /** How long a new subscription follows redirects, in addition to the wait for a failover. */
+    private static final long REDIRECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(20, 250);
 
     private final SubscriptionHub hub;
     private final Kind kind;
@@ -100,7 +105,15 @@ final class Topic {
     SubscriberConnection source;
 
     private @Nullable MissingNodes missingNodes;
-    private int redirectCount;
+
+    /** The number of retries since the topic was last ready. */
+    private int retryCount;
+
+    private long firstRetryNanos;
+
+    /** Whether a node's subscription has failed and will be retried. The topic is not ready without it. */
+    private boolean retryScheduled;
+
     private boolean cleanupScheduled;
 
     /**
@@ -185,7 +198,7 @@ final class Topic {
             }
             hasOwner |= subscription.currentOwner;
         }
-        return hasOwner;
+        return hasOwner && !retryScheduled;
     }
 
     /**
@@ -193,6 +206,7 @@ final class Topic {
      * period.
      */
     void setOwners(List<SubscriberConnection> owners, List<SubscriberConnection> futureOwners) {
+        retryScheduled = false;
         nodeSubscriptions.forEach((connection, subscription) -> {
             restartCleanupTimer |= cleanupScheduled && subscription.currentOwner && !owners.contains(connection);
             subscription.currentOwner = owners.contains(connection);
@@ -232,7 +246,6 @@ final class Topic {
 
     void onConfirmed(NodeSubscription subscription) {
         subscription.confirmed = true;
-        redirectCount = 0;
         completeIfReady();
     }
 
@@ -240,6 +253,7 @@ final class Topic {
         if (closed || !isReady()) {
             return;
         }
+        retryCount = 0;
         CompletableFuture<Void> awaited = ready;
         ready = new CompletableFuture<>();
         awaited.complete(null);
@@ -286,8 +300,7 @@ final class Topic {
         if (!subscription.currentOwner) {
             return;
         }
-        boolean isOutage = error instanceof RouterError own && own.isOutage();
-        if (!isOutage || wasSource || !canContinueWithout(connection.node())) {
+        if (!isOutage(error) || wasSource || !canContinueWithout(connection.node())) {
             fail(error, nodeLost);
             return;
         }
@@ -296,6 +309,10 @@ final class Topic {
         }
         missingNodes.add(connection.node(), () -> onNodeReturned(connection.node(), subscription.hasMessages, error));
         completeIfReady();
+    }
+
+    private static boolean isOutage(ErrorReply error) {
+        return error instanceof RouterError own && own.isOutage();
     }
 
     private boolean canContinueWithout(Node node) {
@@ -355,19 +372,38 @@ final class Topic {
         setOwners(List.of(connection), List.of());
     }
 
-    /**
-     * Called when a node does not serve this shard channel's slot. Returns whether the subscription should be retried.
-     */
-    boolean onRedirect(SubscriberConnection connection, NodeSubscription subscription, Redirect redirect) {
-        // Existing subscribers do not follow a slot to another shard, because they may have missed messages.
-        long maxRedirects = subscribers.isEmpty() ? MAX_REDIRECTS : 0;
-        long limit = redirect.hasTarget() ? maxRedirects : hub.maxFailoverRetries();
-        if (++redirectCount > limit || !nodeSubscriptions.remove(connection, subscription)) {
+    /** Schedules another attempt after a redirect or an outage. Returns false if the subscription must fail instead. */
+    boolean tryRetry(
+            SubscriberConnection connection,
+            NodeSubscription subscription,
+            @Nullable Redirect redirect,
+            ErrorReply error) {
+        long nowNanos = hub.loop().nanoTime();
+        firstRetryNanos = retryCount == 0 ? nowNanos : firstRetryNanos;
+        if (nowNanos - firstRetryNanos >= retryTimeoutNanos(redirect, error)
+                || !nodeSubscriptions.remove(connection, subscription)) {
             return false;
         }
         connection.removeTopic(this);
-        source = null;
+        source = source == connection ? null : source;
+        if (!retryScheduled) {
+            retryScheduled = true;
+            hub.scheduleResubscribe(this, connection.node(), RETRY_BACKOFF.delayNanos(++retryCount));
+        }
         return true;
+    }
+
+    private long retryTimeoutNanos(@Nullable Redirect redirect, ErrorReply error) {
+        if (redirect != null && !redirect.hasTarget()) {
+            return hub.failoverWaitNanos();
+        }
+        if (!subscribers.isEmpty()) {
+            return 0; // they may have missed messages, which only a disconnect can signal
+        }
+        if (redirect != null) {
+            return hub.failoverWaitNanos() + REDIRECT_TIMEOUT_NANOS;
+        }
+        return isOutage(error) ? hub.failoverWaitNanos() : 0;
     }
 
     boolean isClosed() {

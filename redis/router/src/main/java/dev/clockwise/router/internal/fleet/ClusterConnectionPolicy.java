@@ -61,6 +61,8 @@ record ClusterConnectionPolicy(ClusterFeed cluster) implements ConnectionPolicy 
         }
         if (error.startsWith("BUSY ")) {
             handshake.rejectAsBusy();
+        } else if (error.startsWith("LOADING ")) {
+            handshake.reject(DisconnectReason.LOADING);
         } else if (error.contains("cluster support disabled")) {
             handshake.reject(DisconnectReason.Kind.OTHER, FOREIGN_NODE_REASON);
         } else if (error.startsWith("NOPERM ") || error.startsWith("ERR ")) {

@@ -140,6 +140,25 @@ class ClusterFailoverTest {
     }
 
     @Test
+    void aSubscriptionWaitsForAFailoverAsLongAsOtherCommands() throws Exception {
+        TestRouter router = fleet.newClusterRouter(cluster.name() + "?wait=60s").start();
+        TestClient subscriber = router.openClient();
+        TestClient worker = fleet.newClusterRouter(cluster.name()).start().openClient();
+        assertThat(ask(replica, "CONFIG SET cluster-replica-no-failover yes")).isEqualTo("+OK\r\n");
+        primary.close();
+        router.awaitDisconnected(primary.port());
+
+        subscriber.send("SUBSCRIBE", "b");
+        worker.send("BLPOP", "{b}jobs", "0");
+        assertThat(worker.isClosed()).as("the default wait has ended").isTrue();
+        assertThat(ask(replica, "CLUSTER FAILOVER TAKEOVER")).isEqualTo("+OK\r\n");
+
+        assertThat(read(subscriber)).endsWith(":1\r\n");
+        ask(replica, "PUBLISH b news");
+        assertThat(read(subscriber)).endsWith("news\r\n");
+    }
+
+    @Test
     void writesWaitWhileTheClusterOnlyAcceptsReads() throws Exception {
         LocalRedis survivingPrimary = cluster.primaries().get(2);
         assertThat(ask(survivingPrimary, "CONFIG SET cluster-allow-reads-when-down yes"))

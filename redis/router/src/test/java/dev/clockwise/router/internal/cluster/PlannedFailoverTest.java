@@ -229,6 +229,8 @@ class PlannedFailoverTest {
                     ask(replica, "CLUSTER MEET 127.0.0.1 " + voter.port());
                     until(voterKnowsReplica);
                 }
+                // It also denies its vote to a replica that has not seen its epoch.
+                until(() -> currentEpoch(replica) >= currentEpoch(voter));
             }
             until(() -> !ask(replica, "CLUSTER NODES").matches("(?s).*(handshake|disconnected).*"));
             if (settings.fullSync) {
@@ -239,5 +241,9 @@ class PlannedFailoverTest {
             until(() -> ask(primary, "INFO replication").contains("master_link_status:up"));
             traffic.awaitProgress();
         }
+    }
+
+    private static long currentEpoch(LocalRedis server) throws IOException {
+        return Slots.number(server, "CLUSTER INFO", "cluster_current_epoch:");
     }
 }

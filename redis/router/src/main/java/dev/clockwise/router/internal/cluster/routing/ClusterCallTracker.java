@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>After a redirect, the client is suspended until all its earlier requests have been answered.
  *   <li>When nothing is in flight, parked calls are resent in order. All calls for one slot go to the same node.
  *       On a migrating slot, a call waits for earlier multi-key calls on its keys.
+ *   <li>After MOVED or a failover error, only the first call on each key is resent. The others follow together once
+ *       it has ended. A new primary that starts to accept writes in the middle of a pipeline would otherwise execute
+ *       the later calls, but not the earlier ones.
  *   <li>A call is not resent if a later call on one of its keys may have been executed, unless both are reads.
  *   <li>A read is repeated after an earlier write to one of its keys that is waiting for a failover.
  * </ol>
@@ -117,6 +120,9 @@ final class ClusterCallTracker implements ClientContext.Attachment {
          */
         boolean overtaken;
 
+        /** Whether this call may be resent together with later ones. See {@link #releaseParkedCalls}. */
+        boolean released;
+
         /** The keys of the call; empty until {@link #readKeys} has run. */
         Set<ByteBuffer> keys = Set.of();
 
@@ -147,9 +153,13 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                 reply.release();
             } else if (redirect == null || (redirect.isWriteRejection() && mayHavePublished())) {
                 markEarlierCallsOvertaken();
+                releaseParkedCalls();
                 finish(reply);
             } else {
                 reply.release();
+                if (redirect.isSlotMigrating()) {
+                    releaseParkedCalls();
+                }
                 if (!tryPark(redirects.nextState(command, state, redirect, node))) {
                     giveUp(redirect);
                 }
@@ -165,6 +175,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
                 if (failure.kind() == Failure.Kind.UNKNOWN) {
                     markEarlierCallsOvertaken();
                 }
+                releaseParkedCalls();
                 finish(failure);
             }
             resendWhenDue();
@@ -197,7 +208,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             }
             readKeys();
             return tryPark(parked.stream()
-                    .filter(this::mustFollow)
+                    .filter(earlier -> !earlier.overtaken && mustFollow(earlier))
                     .map(SlotCall::state)
                     .filter(earlier -> earlier.last().kind() == Redirect.Kind.DOWN)
                     .findFirst()
@@ -229,6 +240,25 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             for (SlotCall earlier : parked) {
                 earlier.overtaken |= mustFollow(earlier);
             }
+        }
+
+        /**
+         * Lets the slot's parked calls be resent together, because this call has ended or has reached the slot's owner.
+         * A read releases only reads, because its node may still reject writes.
+         */
+        private void releaseParkedCalls() {
+            if (parked.isEmpty()) {
+                return;
+            }
+            readKeys();
+            for (SlotCall other : parked) {
+                other.released |= other.slot == slot && (!isReadOnly() || other.isReadOnly());
+            }
+        }
+
+        /** Returns whether later calls on the same keys must wait, because this retry may fail while they succeed. */
+        boolean blocksLaterCalls() {
+            return state().last().isSlotMigrating() ? keys.size() > 1 : !released;
         }
 
         private boolean mustFollow(SlotCall earlier) {
@@ -274,6 +304,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         }
 
         void giveUp(Redirect redirect) {
+            releaseParkedCalls();
             ErrorReply error = redirect.clientError(command);
             finish((isTransaction() ? error.discardingTransaction() : error).encode());
         }
@@ -326,10 +357,7 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         session.memory().update();
     }
 
-    /**
-     * Removes and returns the parked calls in order, except those that share a key with an earlier multi-key call on a
-     * migrating slot. That call may get TRYAGAIN, and they would then overtake it.
-     */
+    /** Removes and returns the parked calls in order, except those that must wait for an earlier one. */
     private List<SlotCall> takeResendable() {
         List<SlotCall> candidates = parked;
         candidates.sort(Comparator.comparingLong(call -> call.sequence));
@@ -338,14 +366,13 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         List<SlotCall> resendable = new ArrayList<>();
         Set<ByteBuffer> blockedKeys = new HashSet<>();
         for (SlotCall call : candidates) {
-            Redirect.Kind kind = call.state().last().kind();
             boolean blocked = !Collections.disjoint(blockedKeys, call.keys);
             if (blocked) {
                 call.park();
             } else {
                 resendable.add(call);
             }
-            if (blocked || (call.keys.size() > 1 && (kind == Redirect.Kind.ASK || kind == Redirect.Kind.TRY_AGAIN))) {
+            if (blocked || call.blocksLaterCalls()) {
                 blockedKeys.addAll(call.keys);
             }
         }

@@ -4,6 +4,7 @@ import dev.clockwise.Placement;
 import dev.clockwise.router.internal.backend.Backend;
 import dev.clockwise.router.internal.backend.ClientContext;
 import dev.clockwise.router.internal.backend.Command;
+import dev.clockwise.router.internal.backend.RedirectPolicy;
 import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.client.PendingReply;
 import dev.clockwise.router.internal.command.transaction.Transaction;
@@ -115,8 +116,10 @@ public final class OutageHandler {
         RoutePlanner planner = backend.planner();
         CommandScope scope = CommandScope.of(planner, command.spec(), command.request(), transaction.keys());
         // A backend that follows redirects also waits for a failover, and can read from replicas meanwhile.
-        boolean waitsInBackend = backend.redirects().mayRetry()
-                && command.routingMode() != RoutingMode.SUBSCRIBE
+        RedirectPolicy redirects = backend.redirects();
+        boolean waitsInBackend = redirects.mayRetry()
+                && (command.routingMode() != RoutingMode.SUBSCRIBE
+                        || redirects.failoverWait().toNanos() >= PendingReply.OUTAGE_WAIT_NANOS)
                 && scope.kind() != CommandScope.Kind.ANY_NODE;
         RouterError outage = waitsInBackend ? null : scope.findOutage(planner, session.loop(), useOf(command, planner));
         if (outage != null && !isFollowedByOtherNodes(command, planner)) {
