@@ -126,6 +126,12 @@ public class TestRouter implements AutoCloseable {
                 .noneMatch(NodeConnection::isReady));
     }
 
+    /** Waits until every event loop has failed to reconnect to the server at a port. */
+    public void awaitOutage(int serverPort) {
+        awaitEveryLoop(loop -> loop.table().active().stream()
+                .anyMatch(node -> NodeAddress.of(node).port() == serverPort && loop.outageOf(node) != null));
+    }
+
     /** Waits until a node has answered all commands sent to its current address. */
     public void awaitRepliesFrom(String id) {
         Node node = topology().node(id).orElseThrow();

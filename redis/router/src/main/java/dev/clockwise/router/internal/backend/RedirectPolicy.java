@@ -63,7 +63,7 @@ public interface RedirectPolicy {
     /** Records that a transaction was not redirected, which ends a series of {@link #scheduleClientRetry} calls. */
     default void onTransactionAccepted(ClientContext client) {}
 
-    /** Requests a new topology, because a node has redirected a subscription. */
+    /** Requests a new topology, because a node has redirected or refused a subscription. */
     default void refreshTopology(Node from) {}
 
     /** Returns how long a redirected command may wait for a failover. */

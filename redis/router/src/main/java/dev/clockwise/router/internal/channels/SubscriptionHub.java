@@ -187,6 +187,14 @@ public final class SubscriptionHub implements TableWatcher {
         });
     }
 
+    /**
+     * Returns whether a node that refuses a new connection may be a former primary of a cluster. That is the case while
+     * its older connections still work, as they do when it loads the data of its successor.
+     */
+    boolean mayHaveBeenDemoted(Node node) {
+        return loop.adoptedTable().isCluster() && loop.outageOf(node) == null;
+    }
+
     /** Returns how long a subscription may wait for a failover. */
     long failoverWaitNanos() {
         return backend().redirects().failoverWait().toNanos();

@@ -80,7 +80,7 @@ final class Topic {
         private boolean hasMessages;
     }
 
-    /** How long a new subscription follows redirects, in addition to the wait for a failover. */
+    /** How long a new subscription waits for a newer topology, in addition to the wait for a failover. */
     private static final long REDIRECT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(20, 250);
@@ -380,7 +380,7 @@ final class Topic {
             ErrorReply error) {
         long nowNanos = hub.loop().nanoTime();
         firstRetryNanos = retryCount == 0 ? nowNanos : firstRetryNanos;
-        if (nowNanos - firstRetryNanos >= retryTimeoutNanos(redirect, error)
+        if (nowNanos - firstRetryNanos >= retryTimeoutNanos(connection.node(), redirect, error)
                 || !nodeSubscriptions.remove(connection, subscription)) {
             return false;
         }
@@ -393,17 +393,13 @@ final class Topic {
         return true;
     }
 
-    private long retryTimeoutNanos(@Nullable Redirect redirect, ErrorReply error) {
+    private long retryTimeoutNanos(Node node, @Nullable Redirect redirect, ErrorReply error) {
         if (redirect != null && !redirect.hasTarget()) {
             return hub.failoverWaitNanos();
         }
-        if (!subscribers.isEmpty()) {
-            return 0; // they may have missed messages, which only a disconnect can signal
-        }
-        if (redirect != null) {
-            return hub.failoverWaitNanos() + REDIRECT_TIMEOUT_NANOS;
-        }
-        return isOutage(error) ? hub.failoverWaitNanos() : 0;
+        // Existing subscribers may have missed messages, which only a disconnect can signal.
+        boolean mayHaveNewOwner = redirect != null || (isOutage(error) && hub.mayHaveBeenDemoted(node));
+        return mayHaveNewOwner && subscribers.isEmpty() ? hub.failoverWaitNanos() + REDIRECT_TIMEOUT_NANOS : 0;
     }
 
     boolean isClosed() {

@@ -146,7 +146,7 @@ class ClusterFailoverTest {
         TestClient worker = fleet.newClusterRouter(cluster.name()).start().openClient();
         assertThat(ask(replica, "CONFIG SET cluster-replica-no-failover yes")).isEqualTo("+OK\r\n");
         primary.close();
-        router.awaitDisconnected(primary.port());
+        router.awaitOutage(primary.port());
 
         subscriber.send("SUBSCRIBE", "b");
         worker.send("BLPOP", "{b}jobs", "0");

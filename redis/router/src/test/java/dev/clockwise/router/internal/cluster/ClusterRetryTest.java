@@ -13,12 +13,12 @@ import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.router.testing.TestRouter;
 import dev.clockwise.testkit.TestClient;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A primary stays in a state that a failover only passes through: it loads its data, or has no replica for its writes.
@@ -46,29 +46,35 @@ class ClusterRetryTest {
         admin = fleet.add(new TestClient(primary.port()));
     }
 
-    @Test
-    void subscriptionsWaitForALoadingNode() throws Exception {
-        TestRouter router = startRouter("?wait=60s");
+    /** The messages of the pattern {@code [ab]} come from another node. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SUBSCRIBE b", "SSUBSCRIBE b", "PSUBSCRIBE b", "PSUBSCRIBE [ab]"})
+    void aSubscriptionWaitsForALoadingNode(String command) throws Exception {
+        TestClient subscriber = startRouter("?wait=60s").openClient();
         startLoading();
-        Map<String, TestClient> subscribers = new LinkedHashMap<>();
-        for (String command : new String[] {"SUBSCRIBE b", "SSUBSCRIBE b", "PSUBSCRIBE b", "PSUBSCRIBE [ab]"}) {
-            TestClient subscriber = router.openClient();
-            subscribers.put(command, subscriber);
-            long rejected = rejectedCalls(primary, "cluster|myid");
-            subscriber.send(command.split(" ", -1));
-            until(() -> rejectedCalls(primary, "cluster|myid") > rejected);
-        }
+        subscriber.send(command.split(" ", -1));
+        until(() -> rejectedCalls(primary, "cluster|myid") > 0);
 
         finishLoading();
 
-        for (Map.Entry<String, TestClient> subscriber : subscribers.entrySet()) {
-            assertThat(read(subscriber.getValue())).as(subscriber.getKey()).endsWith(":1\r\n");
-        }
+        assertThat(read(subscriber)).endsWith(":1\r\n");
         pipeline(admin, "PUBLISH b first;SPUBLISH b first;PUBLISH b second;SPUBLISH b second");
-        for (TestClient subscriber : subscribers.values()) {
-            assertThat(read(subscriber)).endsWith("first\r\n");
-            assertThat(read(subscriber)).endsWith("second\r\n");
-        }
+        assertThat(read(subscriber)).endsWith("first\r\n");
+        assertThat(read(subscriber)).endsWith("second\r\n");
+    }
+
+    @Test
+    void aPatternDoesNotWaitForADeadNodeThatItCanDoWithout() throws Exception {
+        TestRouter router = startRouter("?wait=600s");
+        assertThat(router.owner("[ab]")).doesNotEndWith(":" + primary.port());
+        primary.close();
+        router.awaitOutage(primary.port());
+        TestClient subscriber = router.openClient();
+
+        assertThat(subscriber.call("PSUBSCRIBE [ab]")).endsWith(":1\r\n");
+
+        ask(cluster.primaries().get(2), "PUBLISH a news");
+        assertThat(read(subscriber)).endsWith("news\r\n");
     }
 
     @Test
@@ -116,6 +122,17 @@ class ClusterRetryTest {
         assertThat(ask(newOwner, "CONFIG SET min-replicas-to-write 0")).isEqualTo("+OK\r\n");
 
         assertThat(read(client) + read(client)).isEqualTo(":1\r\n:0\r\n");
+    }
+
+    @Test
+    void aRedirectedPipelineKeepsItsOrderWithinASlot() throws Exception {
+        TestClient client = startRouter("").openClient();
+        sendDuringPause(client, "INCR b\r\nINCR b\r\nEVAL \"return redis.call('get','b')\" 1 {b}other\r\n");
+        new Slots("b", primary, cluster.primaries().get(1)).move();
+
+        pipeline(admin, "CLIENT UNPAUSE");
+
+        assertThat(read(client) + read(client) + read(client)).isEqualTo(":1\r\n:2\r\n$1\r\n2\r\n");
     }
 
     @Test

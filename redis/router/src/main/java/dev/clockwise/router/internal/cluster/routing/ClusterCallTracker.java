@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>After a redirect, the client is suspended until all its earlier requests have been answered.
  *   <li>When nothing is in flight, parked calls are resent in order. All calls for one slot go to the same node.
  *       On a migrating slot, a call waits for earlier multi-key calls on its keys.
- *   <li>After MOVED or a failover error, only the first call on each key is resent. The others follow together once
- *       it has ended. A new primary that starts to accept writes in the middle of a pipeline would otherwise execute
- *       the later calls, but not the earlier ones.
+ *   <li>After MOVED or a failover error, a slot's first call is resent alone, and the others follow once it has ended
+ *       or has reached the slot's owner. A new primary that starts to accept writes in the middle of a pipeline would
+ *       otherwise execute the later calls, but not the earlier ones.
  *   <li>A call is not resent if a later call on one of its keys may have been executed, unless both are reads.
  *   <li>A read is repeated after an earlier write to one of its keys that is waiting for a failover.
  * </ol>
@@ -256,9 +256,14 @@ final class ClusterCallTracker implements ClientContext.Attachment {
             }
         }
 
-        /** Returns whether later calls on the same keys must wait, because this retry may fail while they succeed. */
-        boolean blocksLaterCalls() {
-            return state().last().isSlotMigrating() ? keys.size() > 1 : !released;
+        /** Returns whether later calls for the slot must wait for this retry. */
+        boolean blocksSlot() {
+            return slot != NO_SLOT && !released && !state().last().isSlotMigrating();
+        }
+
+        /** Returns whether later calls on the same keys must wait, because this retry may get TRYAGAIN. */
+        boolean blocksKeys() {
+            return keys.size() > 1 && state().last().isSlotMigrating();
         }
 
         private boolean mustFollow(SlotCall earlier) {
@@ -364,16 +369,20 @@ final class ClusterCallTracker implements ClientContext.Attachment {
         parked = new ArrayList<>(0);
         parkedBytes = 0;
         List<SlotCall> resendable = new ArrayList<>();
+        Set<Integer> blockedSlots = new HashSet<>();
         Set<ByteBuffer> blockedKeys = new HashSet<>();
         for (SlotCall call : candidates) {
-            boolean blocked = !Collections.disjoint(blockedKeys, call.keys);
+            boolean blocked = blockedSlots.contains(call.slot) || !Collections.disjoint(blockedKeys, call.keys);
             if (blocked) {
                 call.park();
             } else {
                 resendable.add(call);
             }
-            if (blocked || call.blocksLaterCalls()) {
+            if (blocked || call.blocksKeys()) {
                 blockedKeys.addAll(call.keys);
+            }
+            if (call.blocksSlot()) {
+                blockedSlots.add(call.slot);
             }
         }
         return resendable;

@@ -4,7 +4,6 @@ import dev.clockwise.Placement;
 import dev.clockwise.router.internal.backend.Backend;
 import dev.clockwise.router.internal.backend.ClientContext;
 import dev.clockwise.router.internal.backend.Command;
-import dev.clockwise.router.internal.backend.RedirectPolicy;
 import dev.clockwise.router.internal.client.ClientSession;
 import dev.clockwise.router.internal.client.PendingReply;
 import dev.clockwise.router.internal.command.transaction.Transaction;
@@ -14,6 +13,7 @@ import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.NodeUsage;
 import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.router.internal.route.RoutePlanner;
+import dev.clockwise.router.internal.table.ClusterFeed;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
@@ -116,10 +116,8 @@ public final class OutageHandler {
         RoutePlanner planner = backend.planner();
         CommandScope scope = CommandScope.of(planner, command.spec(), command.request(), transaction.keys());
         // A backend that follows redirects also waits for a failover, and can read from replicas meanwhile.
-        RedirectPolicy redirects = backend.redirects();
-        boolean waitsInBackend = redirects.mayRetry()
-                && (command.routingMode() != RoutingMode.SUBSCRIBE
-                        || redirects.failoverWait().toNanos() >= PendingReply.OUTAGE_WAIT_NANOS)
+        boolean waitsInBackend = backend.redirects().mayRetry()
+                && command.routingMode() != RoutingMode.SUBSCRIBE
                 && scope.kind() != CommandScope.Kind.ANY_NODE;
         RouterError outage = waitsInBackend ? null : scope.findOutage(planner, session.loop(), useOf(command, planner));
         if (outage != null && !isFollowedByOtherNodes(command, planner)) {
@@ -139,8 +137,12 @@ public final class OutageHandler {
         FleetLoop loop = session.loop();
         if (waiting != command) {
             waiting = command;
-            deadlineNanos = loop.nanoTime() + PendingReply.OUTAGE_WAIT_NANOS;
-            loop.schedule(PendingReply.OUTAGE_WAIT_NANOS, client::resume);
+            ClusterFeed cluster = loop.adoptedTable().cluster();
+            long waitNanos = Math.max(
+                    PendingReply.OUTAGE_WAIT_NANOS,
+                    cluster == null ? 0 : cluster.failoverWait().toNanos());
+            deadlineNanos = loop.nanoTime() + waitNanos;
+            loop.schedule(waitNanos, client::resume);
         }
         return loop.nanoTime() - deadlineNanos < 0;
     }
