@@ -192,7 +192,7 @@ public final class SubscriptionHub implements TableWatcher {
      * its older connections still work, as they do when it loads the data of its successor.
      */
     boolean mayHaveBeenDemoted(Node node) {
-        return loop.adoptedTable().isCluster() && loop.outageOf(node) == null;
+        return backend().redirects().mayRetry() && loop.outageOf(node) == null;
     }
 
     /** Returns how long a subscription may wait for a failover. */

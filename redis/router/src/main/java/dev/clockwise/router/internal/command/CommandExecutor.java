@@ -75,7 +75,7 @@ final class CommandExecutor {
             enqueue(client, command);
             return;
         } catch (RefusedException refused) {
-            if (client.outages().tryWait(command, refused.error())) {
+            if (client.outages().tryWait(command, backend, refused.error())) {
                 enqueue(client, command);
                 return;
             }

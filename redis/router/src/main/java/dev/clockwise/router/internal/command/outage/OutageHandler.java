@@ -13,7 +13,6 @@ import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.NodeUsage;
 import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.router.internal.route.RoutePlanner;
-import dev.clockwise.router.internal.table.ClusterFeed;
 import dev.clockwise.wire.internal.command.CommandKind;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTable;
@@ -126,7 +125,7 @@ public final class OutageHandler {
     }
 
     /** Returns whether a refused command must be held instead. If so, the client is resumed when the wait ends. */
-    public boolean tryWait(Command command, RouterError error) {
+    public boolean tryWait(Command command, Backend backend, RouterError error) {
         // A client that has given up may send the command again, so this copy must not run later.
         if (!error.isOutage()
                 || !command.pending().closesOnOutage()
@@ -137,10 +136,9 @@ public final class OutageHandler {
         FleetLoop loop = session.loop();
         if (waiting != command) {
             waiting = command;
-            ClusterFeed cluster = loop.adoptedTable().cluster();
             long waitNanos = Math.max(
                     PendingReply.OUTAGE_WAIT_NANOS,
-                    cluster == null ? 0 : cluster.failoverWait().toNanos());
+                    backend.redirects().failoverWait().toNanos());
             deadlineNanos = loop.nanoTime() + waitNanos;
             loop.schedule(waitNanos, client::resume);
         }
