@@ -2,6 +2,7 @@ package dev.clockwise;
 
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.internal.placement.Ownership;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -165,6 +166,7 @@ final class RingSnapshot<T> {
         return (T) activeValues[index];
     }
 
+    @SuppressWarnings("unchecked") // the array contains only values of type T
     List<T> locate(byte[] key, int count) {
         if (count < 1) {
             throw new IllegalArgumentException("count must be at least 1 (was " + count + ")");
@@ -172,7 +174,16 @@ final class RingSnapshot<T> {
         if (!hasOwners()) {
             throw noOwner();
         }
-        return placement.owners(key, count).stream().map(this::valueOf).toList();
+        if (ownership == null) {
+            return placement.owners(key, count).stream().map(this::valueOf).toList();
+        }
+        int[] indexes = new int[Math.min(count, activeValues.length)];
+        ownership.writeOwnerNumbersAt(keyHash.positionAsLong(key, 0, key.length), indexes, indexes.length);
+        Object[] values = new Object[indexes.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = activeValues[indexes[i]];
+        }
+        return (List<T>) Collections.unmodifiableList(Arrays.asList(values));
     }
 
     Optional<T> locateFirst(byte[] key, Predicate<? super T> isHealthy) {

@@ -40,8 +40,7 @@ record NodeMovement(
 
     private static NodeMovement of(Movement movement, List<Flow> partners) {
         List<Arc> arcs = movement.arcs();
-        Long movedArcs =
-                arcs.isEmpty() ? null : arcs.stream().filter(Arc::isMoved).count();
+        Long movedArcs = arcs.isEmpty() ? null : Arc.countMoved(arcs);
         return new NodeMovement(
                 movement.moved(), movement.ideal(), movement.needless(), movedArcs, partners.size(), movement.method());
     }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -94,14 +95,13 @@ final class SuccessorAnalysis {
     }
 
     private void computeTakeovers(KeyMeasure measure) {
-        Map<String, Integer> indexById = new HashMap<>();
-        ranges.nodes().forEach(node -> indexById.put(node.id(), indexById.size()));
+        IntUnaryOperator successors = successors();
         int last = ranges.cells() - 1;
         int previousOwner = ranges.ownerNumber(last);
-        int previousSuccessor = successorOf(last, indexById);
+        int previousSuccessor = successors.applyAsInt(last);
         for (int cell = 0; cell <= last; cell++) {
             int owner = ranges.ownerNumber(cell);
-            int successor = successorOf(cell, indexById);
+            int successor = successors.applyAsInt(cell);
             Takeover takeover = takeoversByNode
                     .get(owner)
                     .computeIfAbsent(successor, number -> new Takeover(number, measure.tally()));
@@ -112,10 +112,17 @@ final class SuccessorAnalysis {
         }
     }
 
-    private int successorOf(int cell, Map<String, Integer> indexById) {
-        return ranges instanceof Slots slots
-                ? slots.heirNumber(cell)
-                : indexById.getOrDefault(ranges.owners(cell, 2).get(1).id(), -1);
+    /** Returns a function from a cell to the index of its successor. */
+    private IntUnaryOperator successors() {
+        if (ranges instanceof Slots slots) {
+            char[] heirs = slots.heirNumbers();
+            return cell -> heirs[cell];
+        }
+        int[] list = new int[2];
+        return cell -> {
+            ranges.writeOwnerNumbers(cell, list, list.length);
+            return list[1];
+        };
     }
 
     /**

@@ -65,7 +65,7 @@ final class PlanAnalysis {
                 new Amount(movement.needless(), counts == null ? null : counts.needless()),
                 flows(),
                 movement.arcs().size(),
-                movement.arcs().stream().filter(Arc::isMoved).count(),
+                Arc.countMoved(movement.arcs()),
                 CopyChange.of(movement, factors),
                 counts == null ? 0 : counts.keys(),
                 examples,

@@ -49,8 +49,9 @@ class ManyNodesTest {
             int weights = maxWeight;
             Slots slots = (Slots) Ownership.of(Placement.of(
                     Topology.of(SlotsRule.ofBits(10), nodes(9, i -> 1 + i % weights))));
+            char[] heirs = slots.heirNumbers();
             for (int slot = 0; slot < slots.cells(); slot++) {
-                assertThat(slots.nodes().get(slots.heirNumber(slot)))
+                assertThat(slots.nodes().get(heirs[slot]))
                         .isEqualTo(slots.owners(slot, 2).get(1));
             }
         }

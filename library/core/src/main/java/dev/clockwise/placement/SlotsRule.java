@@ -162,7 +162,7 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         }
         Footprint footprint = footprint(after);
         RendezvousScores scores = new RendezvousScores(activeNodes);
-        SlotOwners owners = SlotOwners.computeIncrementally(table, scores, activeNodes.active());
+        SlotOwners owners = SlotOwners.computeIncrementally(table, scores);
         return buildPlacement(after, activeNodes, buildTable(after, activeNodes, scores, owners), footprint);
     }
 

@@ -5,89 +5,157 @@ import dev.clockwise.CopyMovement.CopyArc;
 import dev.clockwise.CopyMovement.NodeCopies;
 import dev.clockwise.Node;
 import dev.clockwise.Placement;
+import dev.clockwise.Position;
 import dev.clockwise.Topology;
 import dev.clockwise.internal.placement.Arcs;
 import dev.clockwise.internal.placement.KeyMeasure;
 import dev.clockwise.internal.placement.KeyMeasure.Tally;
 import dev.clockwise.internal.placement.Ownership;
-import java.math.BigInteger;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the preference lists of two placements, arc by arc. */
 public final class CopySweep {
 
-    private record NodeTotals(Node node, Tally created, Tally kept, Tally dropped) {}
+    private record NodeTotals(Tally created, Tally kept, Tally dropped) {}
 
+    private final Arcs before;
+    private final Arcs after;
+    private final int[] newIndexes;
     private final KeyMeasure measure;
-    private final Topology after;
-    private final Map<String, NodeTotals> totalsById = new HashMap<>();
-    private final List<CopyArc> changedArcs = new ArrayList<>();
 
-    private CopySweep(Placement after) {
-        this.measure = KeyMeasure.of(after.advanced().keyHash());
-        this.after = after.topology();
+    /** The totals of each node that stores a copy: by new index, followed by those of the removed nodes by old index. */
+    private final @Nullable NodeTotals[] totals;
+
+    private final Intersections firstOfChangedArcs;
+    private final Intersections lastOfChangedArcs;
+
+    // The lists of this intersection and of the previous one. Old lists contain indexes into the totals.
+    private final int[] listBefore;
+    private final int[] listAfter;
+    private final int[] previousListBefore;
+    private final int[] previousListAfter;
+
+    private CopySweep(Arcs before, int copiesBefore, Arcs after, int copiesAfter, KeyMeasure measure) {
+        this.before = before;
+        this.after = after;
+        this.measure = measure;
+        newIndexes = ArcList.newIndexes(before, after);
+        totals = new NodeTotals[after.nodes().size() + before.nodes().size()];
+        firstOfChangedArcs = new Intersections(before, after);
+        lastOfChangedArcs = new Intersections(before, after);
+        listBefore = new int[before.activeNodes().listSize(copiesBefore)];
+        listAfter = new int[after.activeNodes().listSize(copiesAfter)];
+        previousListBefore = listBefore.clone();
+        previousListAfter = listAfter.clone();
     }
 
     /** Computes the movement of copies. Both placements must consist of arcs and use the same key hash. */
     public static CopyMovement of(Placement before, int copiesBefore, Placement after, int copiesAfter) {
         Arcs arcsBefore = (Arcs) Ownership.of(before);
         Arcs arcsAfter = (Arcs) Ownership.of(after);
-        CopySweep sweep = new CopySweep(after);
-        ArcSweep.forEach(
+        arcsBefore.prepareLists(copiesBefore, null);
+        arcsAfter.prepareLists(copiesAfter, arcsBefore);
+        CopySweep sweep = new CopySweep(
                 arcsBefore,
+                copiesBefore,
                 arcsAfter,
-                (cellBefore, cellAfter, from, to) -> sweep.add(new CopyArc(
-                        from,
-                        to,
-                        arcsBefore.owners(cellBefore, copiesBefore),
-                        arcsAfter.owners(cellAfter, copiesAfter))));
-        List<NodeCopies> nodes = sweep.totalsById.values().stream()
-                .sorted(Comparator.comparing(totals -> totals.node.id(), Node.ID_ORDER))
-                .map(totals -> new NodeCopies(
-                        totals.node, totals.created.share(), totals.kept.share(), totals.dropped.share()))
-                .toList();
-        return new CopyMovement(copiesAfter, nodes, List.copyOf(sweep.changedArcs));
+                copiesAfter,
+                KeyMeasure.of(after.advanced().keyHash()));
+        ArcSweep.forEach(arcsBefore, arcsAfter, sweep::add);
+        return new CopyMovement(
+                copiesAfter, sweep.nodeCopies(after.topology()), sweep.changedArcs(copiesBefore, copiesAfter));
     }
 
-    private void add(CopyArc arc) {
-        List<String> idsBefore = arc.before().stream().map(Node::id).toList();
-        List<String> idsAfter = arc.after().stream().map(Node::id).toList();
-        for (Node node : arc.before()) {
-            addArcTo(arc, idsAfter.contains(node.id()) ? totalsFor(node).kept : totalsFor(node).dropped);
+    private void add(int cellBefore, int cellAfter, Position from, Position to) {
+        readLists(cellBefore, cellAfter);
+        for (int node : listBefore) {
+            (contains(listAfter, node) ? totalsOf(node).kept : totalsOf(node).dropped).add(from, to);
         }
-        for (Node node : arc.after()) {
-            if (!idsBefore.contains(node.id())) {
-                addArcTo(arc, totalsFor(node).created);
+        if (Arrays.equals(listBefore, listAfter)) {
+            return;
+        }
+        for (int node : listAfter) {
+            if (!contains(listBefore, node)) {
+                totalsOf(node).created.add(from, to);
             }
         }
-        CopyArc last = changedArcs.isEmpty() ? null : changedArcs.get(changedArcs.size() - 1);
-        if (last != null && canMerge(last, arc)) {
-            changedArcs.set(changedArcs.size() - 1, new CopyArc(last.from(), arc.to(), arc.before(), arc.after()));
-        } else if (!idsBefore.equals(idsAfter)) {
-            changedArcs.add(arc);
+        if (firstOfChangedArcs.size() > 0
+                && Arrays.equals(listBefore, previousListBefore)
+                && Arrays.equals(listAfter, previousListAfter)) {
+            lastOfChangedArcs.replaceLast(cellBefore, cellAfter);
+        } else {
+            firstOfChangedArcs.add(cellBefore, cellAfter);
+            lastOfChangedArcs.add(cellBefore, cellAfter);
         }
     }
 
-    private static boolean canMerge(CopyArc last, CopyArc arc) {
-        return last.before().equals(arc.before())
-                && last.after().equals(arc.after())
-                && last.to()
-                        .toBigInteger()
-                        .add(BigInteger.ONE)
-                        .equals(arc.from().toBigInteger());
+    private void readLists(int cellBefore, int cellAfter) {
+        System.arraycopy(listBefore, 0, previousListBefore, 0, listBefore.length);
+        System.arraycopy(listAfter, 0, previousListAfter, 0, listAfter.length);
+        before.writeOwnerNumbers(cellBefore, listBefore, listBefore.length);
+        after.writeOwnerNumbers(cellAfter, listAfter, listAfter.length);
+        for (int i = 0; i < listBefore.length; i++) {
+            int newIndex = newIndexes[listBefore[i]];
+            listBefore[i] = newIndex >= 0 ? newIndex : after.activeNodes().count() + listBefore[i];
+        }
     }
 
-    private NodeTotals totalsFor(Node node) {
-        return totalsById.computeIfAbsent(
-                node.id(),
-                id -> new NodeTotals(after.node(id).orElse(node), measure.tally(), measure.tally(), measure.tally()));
+    private static boolean contains(int[] list, int node) {
+        for (int element : list) {
+            if (element == node) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private static void addArcTo(CopyArc arc, Tally accumulator) {
-        accumulator.add(arc.from(), arc.to());
+    private NodeTotals totalsOf(int node) {
+        NodeTotals existing = totals[node];
+        if (existing == null) {
+            existing = new NodeTotals(measure.tally(), measure.tally(), measure.tally());
+            totals[node] = existing;
+        }
+        return existing;
+    }
+
+    private List<NodeCopies> nodeCopies(Topology topologyAfter) {
+        List<Node> nodes = new ArrayList<>(after.nodes());
+        before.nodes().forEach(node -> nodes.add(topologyAfter.node(node.id()).orElse(node)));
+        List<NodeCopies> copies = new ArrayList<>();
+        for (int i = 0; i < totals.length; i++) {
+            NodeTotals total = totals[i];
+            if (total != null) {
+                copies.add(
+                        new NodeCopies(nodes.get(i), total.created.share(), total.kept.share(), total.dropped.share()));
+            }
+        }
+        copies.sort(Comparator.comparing(node -> node.node().id(), Node.ID_ORDER));
+        return List.copyOf(copies);
+    }
+
+    /** Returns a view that creates each arc on demand, because a large table has millions of them. */
+    private List<CopyArc> changedArcs(int copiesBefore, int copiesAfter) {
+        return new AbstractList<>() {
+            @Override
+            public CopyArc get(int index) {
+                Objects.checkIndex(index, size());
+                return new CopyArc(
+                        firstOfChangedArcs.start(index),
+                        lastOfChangedArcs.end(index),
+                        before.owners(firstOfChangedArcs.cellBefore(index), copiesBefore),
+                        after.owners(firstOfChangedArcs.cellAfter(index), copiesAfter));
+            }
+
+            @Override
+            public int size() {
+                return firstOfChangedArcs.size();
+            }
+        };
     }
 }

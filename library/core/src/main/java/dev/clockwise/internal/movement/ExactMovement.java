@@ -2,7 +2,6 @@ package dev.clockwise.internal.movement;
 
 import dev.clockwise.Flow;
 import dev.clockwise.Placement;
-import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.internal.placement.Arcs;
 import dev.clockwise.internal.placement.KeyMeasure;
@@ -16,7 +15,7 @@ import java.util.Optional;
 /**
  * The exact flows between two placements with the same key hash, computed with integer arithmetic over the whole space.
  *
- * @param flows the flows from each old owner to each new owner, including keys that stay on the same node
+ * @param flows the flows from old owners to new owners; keys that stay on the same node may or may not be included
  * @param arcs the arcs; empty unless both placements consist of arcs
  */
 public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
@@ -52,16 +51,16 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
         Map<Long, KeyMeasure.Tally> accumulators = new HashMap<>();
         long width = after.nodes().size() + 1L;
         for (int run = 0; run < arcs.runCount(); run++) {
-            Position start = arcs.start(run);
-            Position end = arcs.end(run);
-            accumulators
-                    .computeIfAbsent(arcs.ownerBefore(run) * width + arcs.ownerAfter(run), pair -> measure.tally())
-                    .add(start, end);
+            if (arcs.isMoved(run)) {
+                accumulators
+                        .computeIfAbsent(arcs.ownerBefore(run) * width + arcs.ownerAfter(run), pair -> measure.tally())
+                        .add(arcs.start(run), arcs.end(run));
+            }
         }
         List<Flow> flows = new ArrayList<>();
         accumulators.forEach((pair, accumulator) -> flows.add(new Flow(
-                ArcList.node(before, (int) (pair / width)),
-                ArcList.node(after, (int) (pair % width)),
+                before.activeNodes().node((int) (pair / width)),
+                after.activeNodes().node((int) (pair % width)),
                 accumulator.share())));
         return new ExactMovement(flows, arcs);
     }

@@ -8,9 +8,7 @@ import dev.clockwise.internal.placement.Ownership;
 import dev.clockwise.internal.placement.Partition;
 import dev.clockwise.internal.placement.Residues;
 import java.math.BigInteger;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -61,20 +59,16 @@ final class PeriodicMovement {
         Share[] shares = shares((before.nodes().size() + 1) * width, (from, to) -> from * width + to);
         return IntStream.range(0, shares.length)
                 .filter(pair -> !shares[pair].isZero())
-                .mapToObj(pair ->
-                        new Flow(ArcList.node(before, pair / width), ArcList.node(after, pair % width), shares[pair]))
+                .mapToObj(pair -> new Flow(
+                        before.activeNodes().node(pair / width),
+                        after.activeNodes().node(pair % width),
+                        shares[pair]))
                 .toList();
     }
 
     /** Returns the share of keys that change owner, without allocating a counter per node pair. */
     Share movedShare() {
-        Map<String, Integer> indexById = new HashMap<>();
-        for (int to = 0; to <= after.nodes().size(); to++) {
-            indexById.put(ArcList.node(after, to).id(), to);
-        }
-        int[] newIndexes = IntStream.rangeClosed(0, before.nodes().size())
-                .map(from -> indexById.getOrDefault(ArcList.node(before, from).id(), -1))
-                .toArray();
+        int[] newIndexes = ArcList.newIndexes(before, after);
         return shares(2, (from, to) -> newIndexes[from] == to ? 0 : 1)[1];
     }
 

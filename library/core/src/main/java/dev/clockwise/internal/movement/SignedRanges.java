@@ -53,11 +53,12 @@ public final class SignedRanges {
         ArcList arcs = ArcList.of(arcsBefore, arcsAfter);
         List<MovedRange<Node>> ranges = new ArrayList<>();
         for (int run = 0; run < arcs.runCount(); run++) {
-            Node source = ArcList.node(arcsBefore, arcs.ownerBefore(run));
-            Node target = ArcList.node(arcsAfter, arcs.ownerAfter(run));
-            if (source.id().equals(target.id())) {
+            if (!arcs.isMoved(run)) {
                 continue;
             }
+            Node source = arcsBefore.activeNodes().node(arcs.ownerBefore(run));
+            Node target = arcsAfter.activeNodes().node(arcs.ownerAfter(run));
+
             long from = arcs.start(run).low();
             long to = arcs.end(run).low();
             if (from <= to) {

@@ -100,78 +100,70 @@ public final class ActiveNodes {
         return indexes;
     }
 
-    /** Returns a preference list of up to {@code copies} nodes; see {@link #writePreferenceList}. */
-    PreferenceList preferenceList(NodeOrder walk, int cell, int steps, int copies) {
+    /** Returns the size of a preference list for which {@code copies} nodes are requested. */
+    public int listSize(int copies) {
         if (copies < 0) {
             throw new IllegalArgumentException("copies must be 0 or more (was " + copies + ")");
         }
-        Node[] chosen = new Node[Math.min(copies, count())];
-        writePreferenceList(walk, cell, steps, chosen);
-        return PreferenceList.of(chosen, copies);
+        return Math.min(copies, count());
+    }
+
+    PreferenceList toPreferenceList(int[] indexes, int copies) {
+        Node[] list = new Node[indexes.length];
+        writeNodes(indexes, list, list.length);
+        return PreferenceList.of(list, copies);
+    }
+
+    /** Writes the nodes of the first {@code size} indexes, and returns that size. */
+    int writeNodes(int[] indexes, Node[] result, int size) {
+        for (int i = 0; i < size; i++) {
+            result[i] = nodes[indexes[i]];
+        }
+        return size;
     }
 
     /**
-     * Writes a preference list and returns its size. The list takes the first node of each zone in walk order, then the
+     * Writes the node indexes of a preference list. The list takes the first node of each zone in walk order, then the
      * second of each zone, and so on. As a result, removing a node from the topology brings at most one new node into
      * the list. Does not allocate.
      *
      * @param walk the order in which candidate nodes are visited
      * @param cell the arc, slot or table entry at which the walk starts
      * @param steps the number of steps after which the walk has visited every node
-     * @param result receives the nodes; its length is the number of copies requested
+     * @param size at most the number of nodes
      */
-    int writePreferenceList(NodeOrder walk, int cell, int steps, Node[] result) {
-        int size = Math.min(result.length, count());
-        if (zoneSizes.length == count()) {
-            return takeFirstDistinct(walk, cell, steps, result, size);
-        }
-        SeenNodes seen = SeenNodes.forCurrentThread(zoneSizes.length, count());
-        int taken = takeFirstOfEachZone(walk, cell, steps, result, size, seen);
-        seen.clear();
+    void writePreferenceList(NodeOrder walk, int cell, int steps, int[] result, int size) {
+        int taken = Math.min(size, zoneSizes.length);
+        takeFirstOfEachZone(walk, cell, steps, result, taken);
         for (int round = 2; taken < size; round++) {
+            SeenNodes seen = SeenNodes.forCurrentThread(zoneSizes.length, count());
             taken = takeNthOfEachZone(round, walk, cell, steps, result, taken, size, seen);
             seen.clear();
         }
-        return taken;
     }
 
-    /** Takes the first distinct nodes. Used if every node is in its own zone. */
-    @SuppressWarnings("ReferenceEquality") // each node has exactly one instance here
-    private int takeFirstDistinct(NodeOrder walk, int cell, int steps, Node[] result, int size) {
+    private void takeFirstOfEachZone(NodeOrder walk, int cell, int steps, int[] result, int size) {
         int taken = 0;
         for (int step = 0; taken < size && step < steps; step++) {
-            Node node = nodes[walk.numberAt(cell, step)];
+            int index = walk.numberAt(cell, step);
             int i = 0;
-            while (i < taken && result[i] != node) {
+            while (i < taken && zoneOf[result[i]] != zoneOf[index]) {
                 i++;
             }
             if (i == taken) {
-                result[taken++] = node;
+                result[taken++] = index;
             }
         }
-        return taken;
-    }
-
-    private int takeFirstOfEachZone(NodeOrder walk, int cell, int steps, Node[] result, int size, SeenNodes seen) {
-        int targetSize = Math.min(size, zoneSizes.length);
-        int taken = 0;
-        for (int step = 0; taken < targetSize && step < steps; step++) {
-            int index = walk.numberAt(cell, step);
-            if (seen.add(zoneOf[index])) {
-                result[taken++] = nodes[index];
-            }
-        }
-        return taken;
     }
 
     private int takeNthOfEachZone(
-            int round, NodeOrder walk, int cell, int steps, Node[] result, int alreadyTaken, int size, SeenNodes seen) {
+            int round, NodeOrder walk, int cell, int steps, int[] result, int alreadyTaken, int size, SeenNodes seen) {
         int remainingZones = countZonesWithAtLeast(round);
         int taken = alreadyTaken;
         for (int step = 0; taken < size && remainingZones > 0 && step < steps; step++) {
             int index = walk.numberAt(cell, step);
             if (seen.add(index) && seen.incrementZone(zoneOf[index]) == round) {
-                result[taken++] = nodes[index];
+                result[taken++] = index;
                 remainingZones--;
             }
         }

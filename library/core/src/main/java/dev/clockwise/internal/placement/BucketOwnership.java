@@ -2,7 +2,6 @@ package dev.clockwise.internal.placement;
 
 import dev.clockwise.Node;
 import dev.clockwise.Position;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import dev.clockwise.placement.BucketJumpRule;
@@ -54,8 +53,8 @@ public final class BucketOwnership implements ExpectedOwnership {
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 
     @Override
@@ -80,11 +79,10 @@ public final class BucketOwnership implements ExpectedOwnership {
     }
 
     @Override
-    public PreferenceList ownersAt(long position, int copies) {
+    public void writeOwnerNumbersAt(long position, int[] result, int size) {
         int owner = owners[JumpHash.bucket(position, owners.length)];
-        return owner < activeNodes.count()
-                ? holes.ownersStartingWith(owner, position, copies)
-                : holes.ownersAt(position, copies);
+        holes.writeOwnerNumbersStartingWith(
+                owner < activeNodes.count() ? owner : Shortlist.BEST, position, result, size);
     }
 
     /** Returns the candidates for an explanation: the bucket's owner, then all nodes in rendezvous order. */

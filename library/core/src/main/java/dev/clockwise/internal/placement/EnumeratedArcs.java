@@ -6,7 +6,6 @@ import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
 import dev.clockwise.hash.PositionHash;
 import java.math.BigInteger;
-import java.util.List;
 
 /**
  * Presents an {@link ExpectedOwnership} with at most 2^20 reachable positions as one arc per position, so that shares
@@ -52,8 +51,8 @@ public final class EnumeratedArcs implements Arcs {
     }
 
     @Override
-    public List<Node> nodes() {
-        return source.nodes();
+    public ActiveNodes activeNodes() {
+        return source.activeNodes();
     }
 
     @Override
@@ -87,8 +86,8 @@ public final class EnumeratedArcs implements Arcs {
     }
 
     @Override
-    public PreferenceList owners(int cell, int copies) {
-        return source.ownersAt(cell, copies);
+    public void writeOwnerNumbers(int cell, int[] result, int size) {
+        source.writeOwnerNumbersAt(cell, result, size);
     }
 
     @Override
@@ -107,8 +106,8 @@ public final class EnumeratedArcs implements Arcs {
     }
 
     @Override
-    public PreferenceList ownersAt(long position, int copies) {
-        return source.ownersAt(position, copies);
+    public void writeOwnerNumbersAt(long position, int[] result, int size) {
+        source.writeOwnerNumbersAt(position, result, size);
     }
 
     @Override

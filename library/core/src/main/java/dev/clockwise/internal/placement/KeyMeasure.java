@@ -108,16 +108,20 @@ public final class KeyMeasure {
      * counts the arcs separately.
      */
     private static final class LengthSum {
-        private Position lengths = Position.of(0);
+        private long high;
+        private long low;
         private long arcCount;
 
         void add(Position from, Position to) {
-            lengths = lengths.plus(to.minus(from));
+            // Stores the two words, so that the positions do not escape and need no allocation.
+            Position sum = new Position(high, low).plus(to.minus(from));
+            high = sum.high();
+            low = sum.low();
             arcCount++;
         }
 
         BigInteger total() {
-            return lengths.toBigInteger().add(BigInteger.valueOf(arcCount));
+            return new Position(high, low).toBigInteger().add(BigInteger.valueOf(arcCount));
         }
     }
 }

@@ -34,7 +34,7 @@ record KeyedPlacement(Topology topology, PositionHash keyHash, RankedOwnership o
 
     @Override
     public PreferenceList owners(byte[] bytes, int offset, int length, int copies) {
-        return ownership.preferenceList(0, bytes, offset, length, copies);
+        return ownership.preferenceList(bytes, offset, length, copies);
     }
 
     @Override

@@ -11,10 +11,12 @@ final class Log2 {
 
     static final int FRACTION_BITS = 48;
 
-    /** The maximum amount by which {@link #negativeLogLowerBound} underestimates {@link #negativeLog}: 2^-10. */
-    static final long MAX_BOUND_ERROR = 1L << (FRACTION_BITS - 10);
+    /** The maximum amount by which {@link #negativeLogLowerBound} underestimates {@link #negativeLog}: 2^-23. */
+    static final long MAX_BOUND_ERROR = 1L << (FRACTION_BITS - 23);
 
     private static final int TABLE_BITS = 11;
+
+    private static final int INTERPOLATION_BITS = 24;
 
     /** Entry i is log2(1 + i / 2^11) in fixed point, for i from 0 to 2^11 inclusive. */
     private static final long[] TABLE = table();
@@ -40,12 +42,16 @@ final class Log2 {
     }
 
     /**
-     * Returns a lower bound for {@link #negativeLog} that is within {@link #MAX_BOUND_ERROR} of it, using one table lookup.
+     * Returns a non-negative lower bound for {@link #negativeLog} that is within {@link #MAX_BOUND_ERROR} of it. It
+     * interpolates linearly between two table entries, which errs by less than half of that amount.
      */
     static long negativeLogLowerBound(long x) {
         int zeros = Long.numberOfLeadingZeros(x);
-        int index = (int) ((x << zeros << 1) >>> (Long.SIZE - TABLE_BITS));
-        return ((zeros + 1L) << FRACTION_BITS) - TABLE[index + 1];
+        long mantissa = x << zeros << 1;
+        int index = (int) (mantissa >>> (Long.SIZE - TABLE_BITS));
+        long offset = mantissa << TABLE_BITS >>> (Long.SIZE - INTERPOLATION_BITS);
+        long fraction = TABLE[index] + (((TABLE[index + 1] - TABLE[index]) * offset) >>> INTERPOLATION_BITS);
+        return Math.max(0, ((zeros + 1L) << FRACTION_BITS) - fraction - MAX_BOUND_ERROR / 2);
     }
 
     /** Returns the fraction bits of log2({@code mantissa / 2^63}), whose argument is in [1, 2). */

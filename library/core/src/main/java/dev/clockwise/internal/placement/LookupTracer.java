@@ -147,7 +147,7 @@ public record LookupTracer(String description, Function<Position, Stream<LookupT
     /** Returns all active nodes in rendezvous order for a position or slot number. */
     public static Stream<Candidate> rendezvousCandidates(ActiveNodes activeNodes, long input, String prefix) {
         RendezvousScores scores = new RendezvousScores(activeNodes);
-        RendezvousScores.RankOrder ranking = scores.ranking(input);
+        RankOrder ranking = new RankOrder(scores, input, Shortlist.BEST);
         return IntStream.range(0, activeNodes.count())
                 .mapToObj(rank -> new Candidate(
                         activeNodes.node(ranking.nodeAt(rank)),

@@ -23,8 +23,12 @@ public sealed interface Ownership permits Partition, ExpectedOwnership {
     /** Returns the hash space. */
     Space space();
 
+    ActiveNodes activeNodes();
+
     /** Returns the active nodes, in id order. */
-    List<Node> nodes();
+    default List<Node> nodes() {
+        return activeNodes().active();
+    }
 
     /** Returns the owner of a position in a space of at most 2^64, or {@link Node#NONE} if no node is active. */
     Node ownerAt(long position);
@@ -35,8 +39,20 @@ public sealed interface Ownership permits Partition, ExpectedOwnership {
     /** Returns the owner of a position, or {@link Node#NONE} if no node is active. */
     Node ownerAt(Position position);
 
+    /**
+     * Writes the first nodes of the preference list of a position in a space of at most 2^64, as indexes in {@link
+     * #nodes()}.
+     *
+     * @param size at most the number of nodes
+     */
+    void writeOwnerNumbersAt(long position, int[] result, int size);
+
     /** Returns the preference list of a position in a space of at most 2^64. */
-    PreferenceList ownersAt(long position, int copies);
+    default PreferenceList ownersAt(long position, int copies) {
+        int[] numbers = new int[activeNodes().listSize(copies)];
+        writeOwnerNumbersAt(position, numbers, numbers.length);
+        return activeNodes().toPreferenceList(numbers, copies);
+    }
 
     /** Returns the preference list of a position. */
     PreferenceList ownersAt(Position position, int copies);

@@ -101,7 +101,9 @@ public final class PartialPlacement implements InternalPlacement {
 
     @Override
     public PreferenceList unshardedOwners(int copies) {
-        return nodes.preferenceList(idOrder, first, nodes.count(), copies);
+        int[] numbers = new int[nodes.listSize(copies)];
+        nodes.writePreferenceList(idOrder, first, nodes.count(), numbers, numbers.length);
+        return nodes.toPreferenceList(numbers, copies);
     }
 
     @Override
@@ -118,9 +120,13 @@ public final class PartialPlacement implements InternalPlacement {
 
     @Override
     public int owners(byte[] bytes, int offset, int length, Node[] result) {
-        return isSharded(bytes, offset, length)
-                ? sharded.owners(bytes, offset, length, result)
-                : nodes.writePreferenceList(idOrder, first, nodes.count(), result);
+        if (isSharded(bytes, offset, length)) {
+            return sharded.owners(bytes, offset, length, result);
+        }
+        int size = nodes.listSize(result.length);
+        int[] numbers = SeenNodes.listBuffer(size);
+        nodes.writePreferenceList(idOrder, first, nodes.count(), numbers, size);
+        return nodes.writeNodes(numbers, result, size);
     }
 
     @Override

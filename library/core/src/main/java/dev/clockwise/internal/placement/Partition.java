@@ -3,6 +3,7 @@ package dev.clockwise.internal.placement;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An exact division of a hash space into numbered <em>cells</em>, each with one owner and one preference list.
@@ -32,12 +33,33 @@ public sealed interface Partition extends Ownership permits Arcs, Residues {
         return ownerNumber(cellAt(position));
     }
 
+    /**
+     * Writes the first nodes of a cell's preference list, as indexes in {@link #nodes()}.
+     *
+     * @param size at most the number of nodes
+     */
+    void writeOwnerNumbers(int cell, int[] result, int size);
+
+    /**
+     * Announces that the lists of all cells are about to be read, which some partitions compute faster together.
+     *
+     * @param previous a similar partition whose lists have been prepared, or null
+     */
+    default void prepareLists(int copies, @Nullable Partition previous) {}
+
     /** Returns the preference list of a cell. */
-    PreferenceList owners(int cell, int copies);
+    default PreferenceList owners(int cell, int copies) {
+        int[] numbers = new int[activeNodes().listSize(copies)];
+        writeOwnerNumbers(cell, numbers, numbers.length);
+        return activeNodes().toPreferenceList(numbers, copies);
+    }
 
     /** Writes up to {@code result.length} nodes of a cell's preference list and returns the number written. */
     default int owners(int cell, Node[] result) {
-        return owners(cell, result.length).copyInto(result);
+        int size = activeNodes().listSize(result.length);
+        int[] numbers = SeenNodes.listBuffer(size);
+        writeOwnerNumbers(cell, numbers, size);
+        return activeNodes().writeNodes(numbers, result, size);
     }
 
     @Override
@@ -51,8 +73,8 @@ public sealed interface Partition extends Ownership permits Arcs, Residues {
     }
 
     @Override
-    default PreferenceList ownersAt(long position, int copies) {
-        return owners(cellAt(position), copies);
+    default void writeOwnerNumbersAt(long position, int[] result, int size) {
+        writeOwnerNumbers(cellAt(position), result, size);
     }
 
     @Override

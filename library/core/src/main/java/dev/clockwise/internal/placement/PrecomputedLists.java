@@ -3,8 +3,6 @@ package dev.clockwise.internal.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.PreferenceList;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Precomputed preference lists, one for each cell (arc, slot or table entry) of a partition. Immutable and thread-safe.
@@ -32,13 +30,11 @@ final class PrecomputedLists {
         listSize = Math.min(copies, nodes.length);
         charsPerIndex = nodes.length <= Character.MAX_VALUE ? 1 : 2;
         nodeIndexes = new char[Math.toIntExact((long) partition.cells() * listSize * charsPerIndex)];
-        Map<String, Integer> byId = new HashMap<>();
-        partition.nodes().forEach(node -> byId.put(node.id(), byId.size()));
-        Node[] list = new Node[listSize];
+        partition.prepareLists(copies, null);
+        int[] list = new int[listSize];
         for (int cell = 0, offset = 0; cell < partition.cells(); cell++) {
-            partition.owners(cell, list);
-            for (Node node : list) {
-                int index = byId.getOrDefault(node.id(), 0);
+            partition.writeOwnerNumbers(cell, list, listSize);
+            for (int index : list) {
                 nodeIndexes[offset++] = (char) index;
                 if (charsPerIndex == 2) {
                     nodeIndexes[offset++] = (char) (index >> Character.SIZE);

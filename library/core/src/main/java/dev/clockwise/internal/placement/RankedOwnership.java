@@ -78,14 +78,21 @@ public final class RankedOwnership implements ExpectedOwnership {
         return ranked;
     }
 
-    PreferenceList preferenceList(long position, byte[] key, int offset, int length, int copies) {
-        int count = activeNodes.count();
+    /** Returns the preference list of a key under a {@link KeyedRule}. */
+    PreferenceList preferenceList(byte[] key, int offset, int length, int copies) {
+        int[] numbers = new int[activeNodes.listSize(copies)];
+        writePreferenceList(0, key, offset, length, numbers, numbers.length);
+        return activeNodes.toPreferenceList(numbers, copies);
+    }
+
+    private void writePreferenceList(long position, byte[] key, int offset, int length, int[] result, int size) {
         if (ranker instanceof NumberedRanker numbered) {
             NodeOrder indexesInIdOrder = (first, step) -> nodeIndexes[numbered.candidate(position, first, step)];
-            return activeNodes.preferenceList(indexesInIdOrder, ranker.first(position), numbered.steps(), copies);
+            activeNodes.writePreferenceList(indexesInIdOrder, ranker.first(position), numbered.steps(), result, size);
+        } else {
+            int[] ranked = rank(position, key, offset, length, size == 0 ? 0 : activeNodes.count());
+            activeNodes.writePreferenceList((cell, step) -> ranked[step], 0, ranked.length, result, size);
         }
-        int[] ranked = rank(position, key, offset, length, copies == 0 ? 0 : count);
-        return activeNodes.preferenceList((cell, step) -> ranked[step], 0, ranked.length, copies);
     }
 
     /** Returns the ranked nodes as candidates for an explanation. */
@@ -117,8 +124,8 @@ public final class RankedOwnership implements ExpectedOwnership {
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 
     @Override
@@ -139,8 +146,8 @@ public final class RankedOwnership implements ExpectedOwnership {
     }
 
     @Override
-    public PreferenceList ownersAt(long position, int copies) {
+    public void writeOwnerNumbersAt(long position, int[] result, int size) {
         requirePositions();
-        return preferenceList(position, NO_KEY, 0, 0, copies);
+        writePreferenceList(position, NO_KEY, 0, 0, result, size);
     }
 }

@@ -1,7 +1,6 @@
 package dev.clockwise.internal.placement;
 
 import dev.clockwise.Node;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Share;
 import dev.clockwise.Space;
 import java.math.BigInteger;
@@ -17,7 +16,7 @@ import java.util.stream.IntStream;
  * exponentially distributed, so the probability of that is at most g × the sum of their rates. If all weights are
  * equal, no logarithms are needed and there is no error.
  *
- * <p>Lookups are O(nodes), and each node uses 16 bytes. Immutable and thread-safe.
+ * <p>Lookups are O(nodes), and each node uses 28 bytes. Immutable and thread-safe.
  */
 public final class RendezvousOwnership implements ExpectedOwnership {
 
@@ -37,8 +36,8 @@ public final class RendezvousOwnership implements ExpectedOwnership {
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 
     @Override
@@ -69,12 +68,12 @@ public final class RendezvousOwnership implements ExpectedOwnership {
     }
 
     @Override
-    public PreferenceList ownersAt(long position, int copies) {
-        return scores.preferenceList(position, copies);
+    public void writeOwnerNumbersAt(long position, int[] result, int size) {
+        writeOwnerNumbersStartingWith(Shortlist.BEST, position, result, size);
     }
 
-    /** Returns a preference list that starts with the given node and continues in rank order. */
-    PreferenceList ownersStartingWith(int owner, long position, int copies) {
-        return scores.preferenceList(owner, position, copies);
+    /** Writes a preference list that starts with the given node and continues in rank order. */
+    void writeOwnerNumbersStartingWith(int owner, long position, int[] result, int size) {
+        scores.writePreferenceList(owner, position, result, size, 1);
     }
 }

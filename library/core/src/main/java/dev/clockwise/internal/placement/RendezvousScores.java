@@ -2,12 +2,10 @@ package dev.clockwise.internal.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
-import dev.clockwise.PreferenceList;
-import dev.clockwise.Topology;
 import dev.clockwise.hash.HashFunction;
 import dev.clockwise.internal.hash.SplitMix64;
 import dev.clockwise.internal.hash.Utf8;
-import java.util.List;
+import java.math.BigInteger;
 
 /**
  * Weighted rendezvous hashing. It ranks the active nodes for a 64-bit input (a position or slot number) so that each
@@ -19,43 +17,87 @@ import java.util.List;
  * ({@link Log2}), so the ranking is identical on every machine. Adding or removing a node never changes the relative
  * order of the others.
  *
- * <p>Finding the best node is O(nodes), and each node uses 16 bytes. Immutable and thread-safe. See Thaler and
+ * <p>Finding the best node is O(nodes), but only the few nodes on a {@link Shortlist} need a logarithm. Each node uses 28 bytes.
+ * Immutable and thread-safe. See Thaler and
  * Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM ToN 1998, DOI 10.1109/90.663936; and for
  * weights, Schindelhauer and Schomaker, "Weighted distributed hash tables", SPAA 2005, DOI 10.1145/1073970.1074008.
  */
 public final class RendezvousScores {
 
-    /** Up to this list length, one scan of the nodes per element is faster than building a heap. */
-    private static final int MAX_SHORT_LIST = 4;
+    /** Up to this list length, one search of a shortlist per element is faster than building a heap. */
+    private static final int MAX_SHORT_LIST = 8;
 
-    private static final ThreadLocal<int[]> SELECTION_BUFFER =
-            ThreadLocal.withInitial(() -> new int[Topology.MAX_REPLICAS]);
+    /** The width of a node index next to the upper bits of its draw in {@link #nodeWithHighestDraw}. */
+    private static final int INDEX_BITS = 12;
+
+    private static final int INDEX_MASK = (1 << INDEX_BITS) - 1;
+
+    /** Logarithms are shifted by this many bits before they are multiplied by an inverse weight. */
+    private static final int LOG_SHIFT = 8;
+
+    /** The inverse weight of the lightest node. */
+    private static final BigInteger MAX_INVERSE_WEIGHT = BigInteger.ONE.shiftLeft(62);
+
+    /** Slightly less than log2(e), in the units of {@link Log2}. */
+    private static final long LOG2_E = (144L << Log2.FRACTION_BITS) / 100;
 
     private final ActiveNodes activeNodes;
     private final long[] seeds;
     /** Weights in units of 10^-9; at most 10^18. */
     private final long[] weights;
 
+    /** The lowest weight divided by each weight, in units of 2^-62, rounded down. */
+    private final long[] inverseWeights;
+
+    /** Each weight divided by the total weight, in units of 2^-31, rounded down, and at most 2^31 - 1. */
+    private final int[] shares;
+
+    /** A lower bound for the cost of any node whose draw is not within its share of the highest possible draw. */
+    private final long costOfOneShare;
+
     private final boolean equalWeights;
 
     public RendezvousScores(ActiveNodes activeNodes) {
         this.activeNodes = activeNodes;
-        List<Node> nodes = activeNodes.active();
-        seeds = new long[nodes.size()];
-        weights = new long[nodes.size()];
-        boolean allEqual = true;
-        for (int i = 0; i < seeds.length; i++) {
-            Utf8 id = Utf8.of(nodes.get(i).id());
+        int count = activeNodes.count();
+        seeds = new long[count];
+        weights = new long[count];
+        long lowest = Long.MAX_VALUE;
+        long highest = 0;
+        BigInteger total = count == 0 ? BigInteger.ONE : BigInteger.ZERO;
+        for (int i = 0; i < count; i++) {
+            Utf8 id = Utf8.of(activeNodes.node(i).id());
             seeds[i] = HashFunction.XXH3_64.number(id.bytes(), 0, id.length());
-            weights[i] = nodes.get(i).scaledWeight();
-            allEqual &= weights[i] == weights[0];
+            weights[i] = activeNodes.node(i).scaledWeight();
+            lowest = Math.min(lowest, weights[i]);
+            highest = Math.max(highest, weights[i]);
+            total = total.add(BigInteger.valueOf(weights[i]));
         }
-        equalWeights = allEqual;
+        equalWeights = lowest >= highest;
+        inverseWeights = new long[count];
+        shares = new int[count];
+        BigInteger scaledLowest = MAX_INVERSE_WEIGHT.multiply(BigInteger.valueOf(lowest));
+        for (int i = 0; i < count; i++) {
+            BigInteger weight = BigInteger.valueOf(weights[i]);
+            inverseWeights[i] = scaledLowest.divide(weight).longValue();
+            shares[i] = (int) Math.min(
+                    Integer.MAX_VALUE, weight.shiftLeft(31).divide(total).longValue());
+        }
+        // A draw at a distance x from 1 has a logarithm of at least x * log2(e), and x is above weight / total.
+        costOfOneShare = cost(LOG2_E, scaledLowest.divide(total).longValue());
     }
 
-    /** Returns the memory used by the seed and weight arrays. */
+    /** Returns the memory used by the arrays. */
     public static long bytes(long nodes) {
-        return 2 * Footprint.array(nodes, Long.BYTES);
+        return 3 * Footprint.array(nodes, Long.BYTES) + Footprint.array(nodes, Integer.BYTES);
+    }
+
+    ActiveNodes activeNodes() {
+        return activeNodes;
+    }
+
+    long seed(int node) {
+        return seeds[node];
     }
 
     /** Returns a node's weight in units of 10^-9. */
@@ -73,98 +115,101 @@ public final class RendezvousScores {
         return equalWeights ? 0 : Log2.negativeLog(draw | 1);
     }
 
+    /** Returns a lower bound for the cost of a draw, in a unit that is common to all nodes. */
+    long costEstimate(long draw, int node) {
+        return cost(Log2.negativeLogLowerBound(draw | 1), inverseWeights[node]);
+    }
+
+    /** Returns the maximum amount by which a node's cost exceeds its estimate, including that of rounding. */
+    long maxEstimateError(int node) {
+        return cost(Log2.MAX_BOUND_ERROR, inverseWeights[node]) + 3;
+    }
+
+    private static long cost(long log, long inverseWeight) {
+        return Math.multiplyHigh(log << LOG_SHIFT, inverseWeight);
+    }
+
+    /**
+     * Returns the {@linkplain SplitMix64#upperBits upper bits} that a node's draw needs for a shortlist of about 2^width
+     * nodes. With a lower draw, its cost is above {@link #costLimit}.
+     */
+    int minUpperBits(int node, int width) {
+        return (int) Math.max(0, (1L << 31) - ((shares[node] + 1L) << width));
+    }
+
+    /** Returns a cost that is below that of every node that misses a shortlist of about 2^width nodes. */
+    long costLimit(int width) {
+        return costOfOneShare << width;
+    }
+
+    /** Returns the first node from {@code from} whose draw reaches {@link #minUpperBits}, or the node count. */
+    int nextCandidate(long input, int from, int width) {
+        for (int node = from; node < seeds.length; node++) {
+            if ((Integer.MAX_VALUE - SplitMix64.upperBits(input ^ seeds[node])) >> width <= shares[node]) {
+                return node;
+            }
+        }
+        return seeds.length;
+    }
+
     /**
      * Returns the index of the best node. If no node is active, returns 0, which then represents {@link Node#NONE}.
      * O(nodes).
      */
     public int bestNode(long input) {
-        return equalWeights ? nodeWithHighestDraw(input) : nodeWithLowestCost(input);
+        if (seeds.length < 2) {
+            return 0;
+        }
+        int best = equalWeights && seeds.length <= INDEX_MASK + 1 ? nodeWithHighestDraw(input) : -1;
+        return best >= 0 ? best : Shortlist.of(this, input, 1).best(this);
     }
 
+    /**
+     * Returns the node whose draw has the highest upper bits, or -1 if several have them. The loop has no branch, so
+     * that the JIT compiler can vectorize it. Its two maximums break a tie in opposite ways, which reveals the tie.
+     */
     private int nodeWithHighestDraw(long input) {
-        int best = 0;
-        long highest = 0; // unsigned; on equal draws the lower index wins
-        for (int i = 0; i < seeds.length; i++) {
-            long draw = SplitMix64.first(input ^ seeds[i]);
-            if (Long.compareUnsigned(draw, highest) > 0) {
-                highest = draw;
-                best = i;
-            }
+        int preferringLast = 0;
+        int preferringFirst = 0;
+        for (int node = 0; node < seeds.length; node++) {
+            int key = (SplitMix64.upperBits(input ^ seeds[node]) & ~INDEX_MASK) | node;
+            preferringLast = Math.max(preferringLast, key);
+            preferringFirst = Math.max(preferringFirst, key ^ INDEX_MASK);
         }
-        return best;
+        return (preferringLast ^ preferringFirst) == INDEX_MASK ? preferringLast & INDEX_MASK : -1;
     }
 
-    private int nodeWithLowestCost(long input) {
-        int best = 0;
-        long bestDraw = draw(input, 0);
-        for (int i = 1; i < seeds.length; i++) {
-            long draw = draw(input, i);
-            if (ranksBefore(draw, i, bestDraw, best)) {
-                best = i;
-                bestDraw = draw;
-            }
-        }
-        return best;
+    /** Returns the node ranked directly after {@code node}, which must not be last. O(nodes). */
+    int nextAfter(long input, int node) {
+        return Shortlist.of(this, input, 2).best(this, other -> other != node && ranksBefore(input, node, other));
     }
 
     /** Returns whether {@code node} ranks before {@code other}. */
     boolean ranksBefore(long input, int node, int other) {
-        return ranksBefore(draw(input, node), node, draw(input, other), other);
-    }
-
-    private boolean ranksBefore(long draw, int node, long otherDraw, int other) {
-        return compare(draw, node, otherDraw, other) < 0;
+        return compare(draw(input, node), node, draw(input, other), other) < 0;
     }
 
     /** Compares the draws of two nodes, which may be for different inputs. The better draw sorts first. */
     int compare(long draw, int node, long otherDraw, int other) {
-        int order = weights[node] == weights[other] ? 0 : compareCosts(draw, weights[node], otherDraw, weights[other]);
+        int order = equalWeights ? 0 : compareCosts(draw, node, otherDraw, other);
         if (order == 0) {
             order = Long.compareUnsigned(otherDraw, draw);
         }
         return order == 0 ? Integer.compare(node, other) : order;
     }
 
-    /** Returns the node ranked directly after {@code node}, which must not be last. O(nodes). */
-    int nextAfter(long input, int node) {
-        long nodeDraw = draw(input, node);
-        int next = -1;
-        long nextDraw = 0;
-        for (int i = 0; i < seeds.length; i++) {
-            long draw = draw(input, i);
-            if ((next < 0 || ranksBefore(draw, i, nextDraw, next)) && ranksBefore(nodeDraw, node, draw, i)) {
-                next = i;
-                nextDraw = draw;
-            }
-        }
-        return next;
+    /** Compares two costs, computing exact logarithms only if their estimates are too close. */
+    private int compareCosts(long draw, int node, long otherDraw, int other) {
+        long estimate = costEstimate(draw, node);
+        long otherEstimate = costEstimate(otherDraw, other);
+        return areDistinguishable(estimate, node, otherEstimate, other)
+                ? Long.compare(estimate, otherEstimate)
+                : compareProducts(log(draw), weights[other], log(otherDraw), weights[node]);
     }
 
-    /** Returns the best node other than {@code node}. Requires at least two nodes. O(nodes). */
-    int bestNodeExcept(long input, int node) {
-        int best = node == 0 ? 1 : 0;
-        long bestDraw = draw(input, best);
-        for (int i = best + 1; i < seeds.length; i++) {
-            long draw = draw(input, i);
-            if (i != node && ranksBefore(draw, i, bestDraw, best)) {
-                best = i;
-                bestDraw = draw;
-            }
-        }
-        return best;
-    }
-
-    /** Compares two costs, computing exact logarithms only if cheap bounds are inconclusive. */
-    private static int compareCosts(long draw, long weight, long otherDraw, long otherWeight) {
-        long lowerBound = Log2.negativeLogLowerBound(draw | 1);
-        long otherLowerBound = Log2.negativeLogLowerBound(otherDraw | 1);
-        if (compareProducts(lowerBound, otherWeight, otherLowerBound + Log2.MAX_BOUND_ERROR, weight) > 0) {
-            return 1;
-        }
-        if (compareProducts(lowerBound + Log2.MAX_BOUND_ERROR, otherWeight, otherLowerBound, weight) < 0) {
-            return -1;
-        }
-        return compareProducts(Log2.negativeLog(draw | 1), otherWeight, Log2.negativeLog(otherDraw | 1), weight);
+    /** Returns whether the costs of two nodes are certain to have the order of their estimates. */
+    boolean areDistinguishable(long estimate, int node, long otherEstimate, int other) {
+        return Math.abs(estimate - otherEstimate) > maxEstimateError(node) + maxEstimateError(other);
     }
 
     /** Compares a * b with c * d without overflow. All arguments must be non-negative. */
@@ -173,169 +218,19 @@ public final class RendezvousScores {
         return order != 0 ? order : Long.compareUnsigned(a * b, c * d);
     }
 
-    /** Returns the nodes in rank order. */
-    RankOrder ranking(long input) {
-        return new RankOrder(input);
-    }
-
-    /** Returns the preference list for an input. */
-    PreferenceList preferenceList(long input, int copies) {
-        return isShortList(copies)
-                ? preferenceList(bestNode(input), input, copies)
-                : activeNodes.preferenceList(ranking(input), 0, activeNodes.count(), copies);
-    }
-
-    /** Returns a preference list that starts with {@code owner} and continues in rank order. */
-    PreferenceList preferenceList(int owner, long input, int copies) {
-        if (isShortList(copies)) {
-            Node[] list = new Node[Math.min(copies, activeNodes.count())];
-            writePreferenceList(owner, input, list);
-            return PreferenceList.of(list, copies);
-        }
-        RankOrder ranking = ranking(input);
-        ranking.promote(owner);
-        return activeNodes.preferenceList(ranking, 0, activeNodes.count(), copies);
-    }
-
-    private boolean isShortList(int copies) {
-        return copies >= 1 && copies <= MAX_SHORT_LIST && activeNodes.count() > 0;
-    }
-
     /**
-     * Writes a preference list that starts with {@code owner} and returns its size. Does not allocate.
+     * Writes the first {@code size} node indexes of a preference list that starts with {@code owner} and continues in
+     * rank order.
      *
-     * @param result receives the nodes; its length is the number requested, at most {@value Topology#MAX_REPLICAS}
+     * @param owner a node index, or {@link Shortlist#BEST}
+     * @param size at most the node count
+     * @param replicas the length up to which the call must not allocate
      */
-    int writePreferenceList(int owner, long input, Node[] result) {
-        int size = Math.min(result.length, activeNodes.count());
-        int[] indexes = select(owner, input, size);
-        for (int i = 0; i < size; i++) {
-            result[i] = activeNodes.node(indexes[i]);
-        }
-        return size;
-    }
-
-    /**
-     * Selects the node indexes of a preference list that starts with {@code owner}. As in {@link
-     * ActiveNodes#writePreferenceList}, each round takes one node from every zone that has any left. O(size × nodes).
-     *
-     * @param size at most the node count and at most {@value Topology#MAX_REPLICAS}
-     * @return a thread-local array, valid until the thread's next call
-     */
-    int[] select(int owner, long input, int size) {
-        int[] list = SELECTION_BUFFER.get();
-        list[0] = owner;
-        int taken = 1;
-        for (int round = 1, start = 0; taken < size; round++, start = taken) {
-            int end = Math.min(size, start + activeNodes.countZonesWithAtLeast(round));
-            for (; taken < end; taken++) {
-                list[taken] = bestEligible(input, list, start, taken);
-            }
-        }
-        return list;
-    }
-
-    /** Returns the best eligible node for the round that began at list index {@code start}. One must exist. */
-    private int bestEligible(long input, int[] list, int start, int taken) {
-        int best = 0;
-        while (!isEligible(best, list, start, taken)) {
-            best++;
-        }
-        long bestDraw = draw(input, best);
-        for (int i = best + 1; i < seeds.length; i++) {
-            long draw = draw(input, i);
-            boolean ranksHigher =
-                    equalWeights ? Long.compareUnsigned(draw, bestDraw) > 0 : ranksBefore(draw, i, bestDraw, best);
-            if (ranksHigher && isEligible(i, list, start, taken)) {
-                best = i;
-                bestDraw = draw;
-            }
-        }
-        return best;
-    }
-
-    /** Returns whether the node is not yet in the list and its zone is unused in the current round. */
-    private boolean isEligible(int node, int[] list, int start, int taken) {
-        for (int i = 0; i < taken; i++) {
-            if (list[i] == node || (i >= start && activeNodes.zone(list[i]) == activeNodes.zone(node))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Ranks the nodes lazily using a heap. Construction is O(nodes), and each step is O(log nodes). Not thread-safe.
-     */
-    final class RankOrder implements NodeOrder {
-        private final long input;
-        /** The nodes that have not been ranked yet. */
-        private final int[] heap;
-
-        private final int[] ranked;
-        private int rankedCount;
-        private int heapSize;
-
-        private RankOrder(long input) {
-            this.input = input;
-            this.heapSize = seeds.length;
-            this.heap = new int[heapSize];
-            this.ranked = new int[heapSize];
-            for (int i = 0; i < heapSize; i++) {
-                heap[i] = i;
-            }
-            for (int i = heapSize / 2 - 1; i >= 0; i--) {
-                siftDown(i);
-            }
-        }
-
-        /** Forces {@code node} to rank first. */
-        private void promote(int node) {
-            int index = 0;
-            while (heap[index] != node) {
-                index++;
-            }
-            for (; index > 0; index = (index - 1) / 2) {
-                heap[index] = heap[(index - 1) / 2];
-            }
-            heap[0] = node;
-            popBest();
-        }
-
-        private void popBest() {
-            ranked[rankedCount++] = heap[0];
-            heap[0] = heap[--heapSize];
-            siftDown(0);
-        }
-
-        private void siftDown(int from) {
-            int index = from;
-            int moving = heap[index];
-            while (2 * index + 1 < heapSize) {
-                int child = 2 * index + 1;
-                if (child + 1 < heapSize && ranksBefore(input, heap[child + 1], heap[child])) {
-                    child++;
-                }
-                if (!ranksBefore(input, heap[child], moving)) {
-                    break;
-                }
-                heap[index] = heap[child];
-                index = child;
-            }
-            heap[index] = moving;
-        }
-
-        @Override
-        public int numberAt(int cell, int step) {
-            return nodeAt(step);
-        }
-
-        /** Returns the node with the given zero-based rank. */
-        int nodeAt(int rank) {
-            while (rankedCount <= rank) {
-                popBest();
-            }
-            return ranked[rank];
+    void writePreferenceList(int owner, long input, int[] result, int size, int replicas) {
+        if (size > Math.max(replicas, MAX_SHORT_LIST)) {
+            activeNodes.writePreferenceList(new RankOrder(this, input, owner), 0, seeds.length, result, size);
+        } else if (size > 0) {
+            System.arraycopy(Shortlist.of(this, input, size).preferenceList(this, owner, size), 0, result, 0, size);
         }
     }
 }

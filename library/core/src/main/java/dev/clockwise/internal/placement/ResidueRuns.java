@@ -1,10 +1,8 @@
 package dev.clockwise.internal.placement;
 
 import dev.clockwise.Node;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The partition used by modulo placement. Each active node, in id order, owns one <em>cell</em>: a contiguous range of
@@ -75,13 +73,8 @@ public final class ResidueRuns implements Residues {
     }
 
     @Override
-    public PreferenceList owners(int cell, int copies) {
-        return activeNodes.preferenceList(this, cell, activeNodes.count(), copies);
-    }
-
-    @Override
-    public int owners(int cell, Node[] result) {
-        return activeNodes.writePreferenceList(this, cell, activeNodes.count(), result);
+    public void writeOwnerNumbers(int cell, int[] result, int size) {
+        activeNodes.writePreferenceList(this, cell, activeNodes.count(), result, size);
     }
 
     @Override
@@ -91,7 +84,7 @@ public final class ResidueRuns implements Residues {
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 }

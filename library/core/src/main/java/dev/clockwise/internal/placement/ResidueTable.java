@@ -2,10 +2,8 @@ package dev.clockwise.internal.placement;
 
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
 import dev.clockwise.placement.MaglevRule;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,13 +82,8 @@ public final class ResidueTable implements Residues {
     }
 
     @Override
-    public PreferenceList owners(int cell, int copies) {
-        return activeNodes.preferenceList(this, cell, modulus + activeNodes.count(), copies);
-    }
-
-    @Override
-    public int owners(int cell, Node[] result) {
-        return activeNodes.writePreferenceList(this, cell, modulus + activeNodes.count(), result);
+    public void writeOwnerNumbers(int cell, int[] result, int size) {
+        activeNodes.writePreferenceList(this, cell, modulus + activeNodes.count(), result, size);
     }
 
     /**
@@ -107,7 +100,7 @@ public final class ResidueTable implements Residues {
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 }

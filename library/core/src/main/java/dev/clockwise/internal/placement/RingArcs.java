@@ -3,9 +3,7 @@ package dev.clockwise.internal.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,8 +131,8 @@ public final class RingArcs implements Arcs, NodeOrder {
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 
     @Override
@@ -158,13 +156,8 @@ public final class RingArcs implements Arcs, NodeOrder {
     }
 
     @Override
-    public PreferenceList owners(int cell, int copies) {
-        return activeNodes.preferenceList(this, cell, cellCount + loserCount + activeNodes.count(), copies);
-    }
-
-    @Override
-    public int owners(int cell, Node[] result) {
-        return activeNodes.writePreferenceList(this, cell, cellCount + loserCount + activeNodes.count(), result);
+    public void writeOwnerNumbers(int cell, int[] result, int size) {
+        activeNodes.writePreferenceList(this, cell, cellCount + loserCount + activeNodes.count(), result, size);
     }
 
     /** Returns whether every point divides a cell in two, which a tie or a point at an end of the space may prevent. */

@@ -13,7 +13,18 @@ final class SeenNodes {
     private long[] bits = new long[16];
     private int[] zoneCounts = new int[16];
 
+    private int[] list = new int[16];
+
     private SeenNodes() {}
+
+    /** Returns the calling thread's array for the node indexes of a list, grown to fit the given size. */
+    static int[] listBuffer(int size) {
+        SeenNodes seen = THREAD_LOCAL.get();
+        if (seen.list.length < size) {
+            seen.list = new int[size];
+        }
+        return seen.list;
+    }
 
     /** Returns the calling thread's instance, grown to fit the given numbers of zones and nodes. */
     static SeenNodes forCurrentThread(int zones, int nodes) {

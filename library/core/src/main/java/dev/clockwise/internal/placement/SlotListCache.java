@@ -1,7 +1,7 @@
 package dev.clockwise.internal.placement;
 
 import dev.clockwise.Footprint;
-import dev.clockwise.Node;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,21 +19,21 @@ final class SlotListCache {
     /** Limits the cache to 16 MiB. Larger tables cache shorter lists. */
     private static final int MAX_ENTRIES = 1 << 23;
 
-    private final ActiveNodes activeNodes;
     private final RendezvousScores scores;
-    private final int slots;
+    private final char[] owners;
     /** The cached list length, excluding the owner. */
     private final int entriesPerSlot;
 
     /** Node indexes plus 1, grouped by slot. Allocated on first use if the topology is not replicated. */
     private volatile char @Nullable [] entries;
 
-    SlotListCache(ActiveNodes activeNodes, RendezvousScores scores, int slots, int replicas) {
-        this.activeNodes = activeNodes;
+    private volatile boolean isComplete;
+
+    SlotListCache(RendezvousScores scores, char[] owners, int replicas) {
         this.scores = scores;
-        this.slots = slots;
-        this.entriesPerSlot = entriesPerSlot(slots, activeNodes.count(), replicas);
-        this.entries = replicas > 1 && entriesPerSlot > 0 ? new char[slots * entriesPerSlot] : null;
+        this.owners = owners;
+        this.entriesPerSlot = entriesPerSlot(owners.length, scores.activeNodes().count(), replicas);
+        this.entries = replicas > 1 && entriesPerSlot > 0 ? new char[owners.length * entriesPerSlot] : null;
     }
 
     private static int entriesPerSlot(long slots, long nodes, int replicas) {
@@ -52,31 +52,80 @@ final class SlotListCache {
         return size >= 1 && size <= entriesPerSlot + 1;
     }
 
-    /** Writes the first {@code size} nodes of a slot's list. Requires {@link #covers} to be true for that size. */
-    void read(int slot, int owner, Node[] result, int size) {
-        result[0] = activeNodes.node(owner);
+    /** Writes the first {@code size} node indexes of a slot's list. Requires {@link #covers} to be true for that size. */
+    void read(int slot, int[] result, int size) {
+        result[0] = owners[slot];
         for (int i = 1; i < size; i++) {
             char[] cache = entries();
             int entry = cache[slot * entriesPerSlot + i - 1];
-            result[i] = activeNodes.node(entry == 0 ? fill(cache, slot, owner)[i] : entry - 1);
+            result[i] = entry == 0 ? store(Shortlist.of(scores, slot, entriesPerSlot + 1), slot, cache)[i] : entry - 1;
         }
+    }
+
+    /** Computes all lists, several times as fast as reading each for the first time. O(slots × nodes). */
+    void complete() {
+        if (!isComplete) {
+            char[] cache = entries();
+            SlotShortlists.forEach(
+                    scores, owners.length, entriesPerSlot + 1, (shortlist, slot) -> store(shortlist, slot, cache));
+            isComplete = true;
+        }
+    }
+
+    /**
+     * Like {@link #complete()}, but starts from the lists of another table with the same slots. If a slot has the same
+     * owner and no node of its list has changed, only added nodes can enter that list.
+     */
+    void completeFrom(SlotListCache before) {
+        NodeDelta delta = new NodeDelta(
+                before.scores.activeNodes().active(),
+                scores.activeNodes().active(),
+                (old, node) -> NodeDelta.haveSameWeight(old, node) && Objects.equals(old.zone(), node.zone()));
+        if (isComplete
+                || !delta.isSmall()
+                || before.owners.length != owners.length
+                || before.entriesPerSlot != entriesPerSlot) {
+            complete();
+            return;
+        }
+        char[] cache = entries();
+        int[] previous = new int[entriesPerSlot + 1];
+        Shortlist derived = new Shortlist();
+        for (int slot = 0; slot < owners.length; slot++) {
+            before.read(slot, previous, previous.length);
+            boolean isDerivable = delta.newIndex(previous[0]) == owners[slot];
+            derived.reset(slot, Long.MAX_VALUE);
+            for (int i = 1; i < previous.length && isDerivable; i++) {
+                int node = delta.newIndex(previous[i]);
+                isDerivable = node != NodeDelta.REMOVED;
+                if (isDerivable) {
+                    derived.add(scores, node);
+                }
+            }
+            for (int node : delta.added()) {
+                derived.add(scores, node);
+            }
+            store(isDerivable ? derived : Shortlist.of(scores, slot, previous.length), slot, cache);
+        }
+        isComplete = true;
     }
 
     private char[] entries() {
         char[] cache = entries;
         if (cache == null) {
-            cache = new char[slots * entriesPerSlot]; // benign race: a discarded array's lists are simply recomputed
+            // A benign race: a discarded array's lists are simply recomputed.
+            cache = new char[owners.length * entriesPerSlot];
             entries = cache;
         }
         return cache;
     }
 
-    /** Computes and caches a slot's list, and returns its node indexes. */
-    private int[] fill(char[] cache, int slot, int owner) {
-        int[] indexes = scores.select(owner, slot, entriesPerSlot + 1);
+    /** Selects and caches a slot's list, and returns its node indexes. */
+    private int[] store(Shortlist shortlist, int slot, char[] cache) {
+        int[] list = shortlist.preferenceList(scores, owners[slot], entriesPerSlot + 1);
         for (int i = 1; i <= entriesPerSlot; i++) {
-            cache[slot * entriesPerSlot + i - 1] = (char) (indexes[i] + 1);
+            cache[slot * entriesPerSlot + i - 1] = (char) (list[i] + 1);
         }
-        return indexes;
+        return list;
     }
 }

@@ -4,14 +4,14 @@ import dev.clockwise.Node;
 import dev.clockwise.placement.SlotsRule;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Computes the owner's node index for each slot of a {@link SlotsRule} table. Not thread-safe. */
 public final class SlotOwners {
+
+    /** With fewer nodes, ranking them for each slot is faster than searching blocks of slots. */
+    private static final int MIN_NODES_FOR_BLOCKS = 64;
 
     private final RendezvousScores scores;
     private final char[] owners;
@@ -24,8 +24,12 @@ public final class SlotOwners {
     /** Assigns each slot to its highest-ranked node. O(slots × nodes). */
     public static SlotOwners compute(RendezvousScores scores, int slots) {
         char[] owners = new char[slots];
-        for (int slot = 0; slot < slots; slot++) {
-            owners[slot] = (char) scores.bestNode(slot);
+        if (scores.activeNodes().count() < MIN_NODES_FOR_BLOCKS) {
+            for (int slot = 0; slot < slots; slot++) {
+                owners[slot] = (char) scores.bestNode(slot);
+            }
+        } else {
+            SlotShortlists.forEach(scores, slots, 1, (shortlist, slot) -> owners[slot] = (char) shortlist.best(scores));
         }
         return new SlotOwners(scores, owners);
     }
@@ -35,38 +39,26 @@ public final class SlotOwners {
      * exists with the same weight, only new or reweighted nodes need to be compared with it. O(slots × changed nodes +
      * slots of changed nodes × nodes).
      */
-    public static SlotOwners computeIncrementally(Slots before, RendezvousScores scores, List<Node> nodes) {
-        Map<String, Integer> oldIndexById = new HashMap<>();
-        before.nodes().forEach(node -> oldIndexById.put(node.id(), oldIndexById.size()));
-        int[] newIndexes = new int[before.nodes().size() + 1];
-        Arrays.fill(newIndexes, -1);
-        List<Integer> changed = new ArrayList<>();
-        for (int newIndex = 0; newIndex < nodes.size(); newIndex++) {
-            Integer oldIndex = oldIndexById.get(nodes.get(newIndex).id());
-            if (oldIndex != null
-                    && before.nodes()
-                                    .get(oldIndex)
-                                    .weight()
-                                    .compareTo(nodes.get(newIndex).weight())
-                            == 0) {
-                newIndexes[oldIndex] = newIndex;
-            } else {
-                changed.add(newIndex);
-            }
+    public static SlotOwners computeIncrementally(Slots before, RendezvousScores scores) {
+        NodeDelta delta = new NodeDelta(before.nodes(), scores.activeNodes().active(), NodeDelta::haveSameWeight);
+        if (!delta.isSmall()) {
+            return compute(scores, before.cells());
         }
         char[] owners = new char[before.cells()];
         for (int slot = 0; slot < owners.length; slot++) {
-            int previousOwner = newIndexes[before.ownerNumber(slot)];
-            owners[slot] = (char) (previousOwner < 0 ? scores.bestNode(slot) : previousOwner);
+            int previousOwner = delta.newIndex(before.ownerNumber(slot));
+            owners[slot] = (char) (previousOwner == NodeDelta.REMOVED ? scores.bestNode(slot) : previousOwner);
         }
-        changed.forEach(node -> claimSlots(scores, node, owners));
+        for (int node : delta.added()) {
+            claimSlots(scores, node, owners);
+        }
         return new SlotOwners(scores, owners);
     }
 
     /** Gives a node each slot in which it ranks before the current owner. */
     private static void claimSlots(RendezvousScores scores, int node, char[] owners) {
         for (int slot = 0; slot < owners.length; slot++) {
-            if (scores.ranksBefore(slot, node, owners[slot])) {
+            if (node != owners[slot] && scores.ranksBefore(slot, node, owners[slot])) {
                 owners[slot] = (char) node;
             }
         }

@@ -3,18 +3,17 @@ package dev.clockwise.internal.placement;
 import dev.clockwise.Footprint;
 import dev.clockwise.Node;
 import dev.clockwise.Position;
-import dev.clockwise.PreferenceList;
 import dev.clockwise.Space;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table of equally sized slots and their owners, for at least two nodes. A position's slot is given by its high bits,
  * or is the position itself if the space has one position per slot.
  *
  * <p>A slot's preference list is its owner followed by the other nodes in rendezvous order, spread across zones. Owner
- * lookups are O(1). The table uses 2 bytes per slot and 16 per node. Thread-safe and effectively immutable.
+ * lookups are O(1). The table uses 2 bytes per slot and 28 per node. Thread-safe and effectively immutable.
  *
- * <p>Computing a slot's list takes O(copies × nodes). It is then cached up to the replication factor (at least 3), so
+ * <p>Computing a slot's list takes O(nodes). It is then cached up to the replication factor (at least 3), so
  * later lookups take O(copies). The cache uses 2 bytes per slot for each copy after the first, up to 16 MiB; larger
  * tables cache shorter lists. In a replicated topology the cache is part of the footprint. Otherwise it is allocated
  * when a list of two or more nodes is first requested.
@@ -43,7 +42,7 @@ public final class Slots implements Arcs {
         this.owners = owners;
         this.shift = shift;
         this.replicas = replicas;
-        this.lists = new SlotListCache(activeNodes, scores, owners.length, replicas);
+        this.lists = new SlotListCache(scores, owners, replicas);
     }
 
     /**
@@ -95,39 +94,44 @@ public final class Slots implements Arcs {
     }
 
     @Override
-    public PreferenceList owners(int cell, int copies) {
-        int size = Math.min(copies, activeNodes.count());
-        if (!lists.covers(size)) {
-            return scores.preferenceList(owners[cell], cell, copies);
+    public void writeOwnerNumbers(int cell, int[] result, int size) {
+        if (lists.covers(size)) {
+            lists.read(cell, result, size);
+        } else {
+            scores.writePreferenceList(owners[cell], cell, result, size, replicas);
         }
-        Node[] list = new Node[size];
-        lists.read(cell, owners[cell], list, size);
-        return PreferenceList.of(list, copies);
     }
 
     @Override
-    public int owners(int cell, Node[] result) {
-        int size = Math.min(result.length, activeNodes.count());
-        if (lists.covers(size)) {
-            lists.read(cell, owners[cell], result, size);
-            return size;
+    public void prepareLists(int copies, @Nullable Partition previous) {
+        int size = activeNodes.listSize(copies);
+        if (size < 2 || !lists.covers(size)) {
+            return;
         }
-        return result.length <= replicas
-                ? scores.writePreferenceList(owners[cell], cell, result)
-                : owners(cell, result.length).copyInto(result);
+        if (previous instanceof Slots table) {
+            lists.completeFrom(table.lists);
+        } else {
+            lists.complete();
+        }
     }
 
     /**
-     * Returns the index of a slot's highest-ranked node other than its owner. Without zones, this is the second node of
-     * its preference list. O(nodes); does not allocate.
+     * Returns the index of each slot's highest-ranked node other than its owner. Without zones, this is the second node of
+     * its preference list. O(slots × nodes).
      */
-    public int heirNumber(int cell) {
-        return scores.bestNodeExcept(cell, owners[cell]);
+    public char[] heirNumbers() {
+        char[] heirs = new char[owners.length];
+        SlotShortlists.forEach(
+                scores,
+                owners.length,
+                2,
+                (shortlist, slot) -> heirs[slot] = (char) shortlist.best(scores, node -> node != owners[slot]));
+        return heirs;
     }
 
     @Override
-    public List<Node> nodes() {
-        return activeNodes.active();
+    public ActiveNodes activeNodes() {
+        return activeNodes;
     }
 
     @Override

@@ -37,7 +37,7 @@ class RendezvousScoresTest {
             for (int i = 0; i < 20; i++) {
                 long number = random.nextBoolean() ? random.nextLong() : random.nextInt(70_000);
                 List<Node> expected = PlainRanking.of(members.active(), number);
-                RendezvousScores.RankOrder ranking = scores.ranking(number);
+                RankOrder ranking = new RankOrder(scores, number, Shortlist.BEST);
                 assertThat(IntStream.range(0, members.count())
                                 .map(ranking::nodeAt)
                                 .mapToObj(members::node)
@@ -65,7 +65,9 @@ class RendezvousScoresTest {
             List<Node> expected = new ArrayList<>(PlainRanking.of(members.active(), number));
             expected.remove(members.node(owner));
             expected.add(0, members.node(owner));
-            assertThat(scores.preferenceList(owner, number, members.count())).isEqualTo(expected);
+            int[] list = new int[members.count()];
+            scores.writePreferenceList(owner, number, list, list.length, 1);
+            assertThat(members.toPreferenceList(list, list.length)).isEqualTo(expected);
         });
     }
 

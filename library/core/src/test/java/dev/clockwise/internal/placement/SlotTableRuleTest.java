@@ -89,7 +89,7 @@ class SlotTableRuleTest {
         assertThat(placement.owner("hello").id()).isEqualTo("a"); // 866
         assertThat(placement.owner("{user1000}.following")).isEqualTo(placement.owner("{user1000}.followers"));
         assertThat(placement.advanced().footprint().points()).isEqualTo(16_384);
-        assertThat(placement.advanced().footprint().bytes()).isEqualTo(16 + 2 * 16_384 + 2 * (16 + 3 * 8));
+        assertThat(placement.advanced().footprint().bytes()).isEqualTo(16 + 2 * 16_384 + 3 * (16 + 3 * 8) + (16 + 16));
     }
 
     private static List<Position> slots(long first, long last) {
