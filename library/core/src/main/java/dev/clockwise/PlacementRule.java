@@ -120,6 +120,16 @@ public interface PlacementRule {
     Placement place(Topology topology);
 
     /**
+     * Builds the same placement as {@link #place}, for a caller that will read the preference lists of all positions.
+     *
+     * @throws IllegalArgumentException if {@link #place} would throw
+     * @hidden internal
+     */
+    default Placement placeForAllLists(Topology topology) {
+        return place(topology);
+    }
+
+    /**
      * Builds the same placement as {@code place(after)}, reusing parts of {@code before} if possible.
      *
      * @throws IllegalArgumentException if {@link #place} would throw

@@ -2,13 +2,14 @@ package dev.clockwise;
 
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.internal.placement.Ownership;
-import java.util.Arrays;
+import java.util.AbstractList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.RandomAccess;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +167,6 @@ final class RingSnapshot<T> {
         return (T) activeValues[index];
     }
 
-    @SuppressWarnings("unchecked") // the array contains only values of type T
     List<T> locate(byte[] key, int count) {
         if (count < 1) {
             throw new IllegalArgumentException("count must be at least 1 (was " + count + ")");
@@ -179,11 +179,7 @@ final class RingSnapshot<T> {
         }
         int[] indexes = new int[Math.min(count, activeValues.length)];
         ownership.writeOwnerNumbersAt(keyHash.positionAsLong(key, 0, key.length), indexes, indexes.length);
-        Object[] values = new Object[indexes.length];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = activeValues[indexes[i]];
-        }
-        return (List<T>) Collections.unmodifiableList(Arrays.asList(values));
+        return new SelectedValues<>(activeValues, indexes);
     }
 
     Optional<T> locateFirst(byte[] key, Predicate<? super T> isHealthy) {
@@ -214,5 +210,27 @@ final class RingSnapshot<T> {
                 members.isEmpty()
                         ? "the ring is empty: put a member before locating a key"
                         : "all members of the ring have weight 0: give one a positive weight before locating a key");
+    }
+
+    /** An unmodifiable view of some of the values, which is cheaper to create than a copy. */
+    private static final class SelectedValues<T> extends AbstractList<T> implements RandomAccess {
+        private final Object[] values;
+        private final int[] indexes;
+
+        SelectedValues(Object[] values, int[] indexes) {
+            this.values = values;
+            this.indexes = indexes;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // the array contains only values of type T
+        public T get(int index) {
+            return (T) values[indexes[index]];
+        }
+
+        @Override
+        public int size() {
+            return indexes.length;
+        }
     }
 }

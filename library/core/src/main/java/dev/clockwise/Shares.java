@@ -7,11 +7,10 @@ import dev.clockwise.internal.placement.Ownership;
 import dev.clockwise.internal.placement.Partition;
 import dev.clockwise.internal.placement.Residues;
 import java.math.BigInteger;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /**
  * Computes each node's share of the keys by counting the hash positions that it owns. Placements without fixed ranges
@@ -37,33 +36,20 @@ final class Shares {
     }
 
     private static List<Share> measureShares(Partition partition, KeyMeasure measure) {
-        int nodes = partition.nodes().size();
-        KeyMeasure.Tally[] accumulators =
-                IntStream.rangeClosed(0, nodes).mapToObj(i -> measure.tally()).toArray(KeyMeasure.Tally[]::new);
         if (partition instanceof Arcs arcs) {
-            addArcs(arcs, accumulators);
-        } else if (partition instanceof Residues residues) {
-            addResidues(residues, measure, accumulators);
+            return measure.storedShares(arcs, 1);
         }
-        return Arrays.stream(accumulators, 0, nodes)
-                .map(KeyMeasure.Tally::share)
-                .toList();
-    }
-
-    private static void addArcs(Arcs arcs, KeyMeasure.Tally[] accumulators) {
-        for (int cell = 0; cell < arcs.cells(); cell++) {
-            accumulators[arcs.ownerNumber(cell)].add(arcs.start(cell), arcs.end(cell));
-        }
-    }
-
-    private static void addResidues(Residues residues, KeyMeasure measure, KeyMeasure.Tally[] accumulators) {
+        Residues residues = (Residues) partition;
         List<BigInteger> positionCounts = residues.countsBelow(residues.space().size());
         List<BigInteger> countsBeforeExtra = residues.countsBelow(measure.firstExtra());
         List<BigInteger> countsThroughExtra =
                 residues.countsBelow(measure.firstExtra().add(measure.extraValues()));
-        for (int owner = 0; owner < accumulators.length; owner++) {
-            accumulators[owner].add(
-                    positionCounts.get(owner), countsThroughExtra.get(owner).subtract(countsBeforeExtra.get(owner)));
+        List<Share> shares = new ArrayList<>();
+        for (int owner = 0; owner < residues.nodes().size(); owner++) {
+            KeyMeasure.Tally tally = measure.tally();
+            tally.add(positionCounts.get(owner), countsThroughExtra.get(owner).subtract(countsBeforeExtra.get(owner)));
+            shares.add(tally.share());
         }
+        return shares;
     }
 }

@@ -2,7 +2,6 @@ package dev.clockwise.bench.contender;
 
 import com.dynatrace.hash4j.consistent.ConsistentBucketHasher;
 import com.dynatrace.hash4j.consistent.ConsistentHashing;
-import com.dynatrace.hash4j.random.PseudoRandomGeneratorProvider;
 import com.google.common.hash.Hashing;
 import dev.clockwise.Node;
 import java.nio.charset.StandardCharsets;
@@ -52,10 +51,9 @@ abstract class BucketContender extends HashBasedContender {
         }
     }
 
-    /** JumpBackHash from hash4j. */
+    /** JumpBackHash from hash4j, in its fastest variant. */
     static class JumpBack extends BucketContender {
-        private final ConsistentBucketHasher hasher =
-                ConsistentHashing.jumpBackHash(PseudoRandomGeneratorProvider.splitMix64_V1());
+        private final ConsistentBucketHasher hasher = ConsistentHashing.jumpBackHashSplitMix64();
 
         JumpBack(int nodes) {
             this(Members.of(nodes, Ids::node).afterJoin(), nodes);

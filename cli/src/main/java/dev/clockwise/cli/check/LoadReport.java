@@ -4,7 +4,6 @@ import dev.clockwise.Balance;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.planner.Planner;
@@ -115,7 +114,8 @@ record LoadReport(List<NodeLoad> nodes, @Nullable Proposal proposal, String noPr
         Topology after = Planner.of(before.rule())
                 .map(entry -> entry.plan(before, reweighted))
                 .orElse(reweighted);
-        Movement movement = ChangeSimulator.movement(input.placement(), Placement.of(after));
+        Movement movement =
+                ChangeSimulator.movement(input.placement(), input.placement().changedTo(after));
         String sizeOption = "--size " + Formatting.shellQuote(String.join(",", sizes));
         return new Proposal(movement.moved(), movement.method(), command.toString(), sizeOption);
     }

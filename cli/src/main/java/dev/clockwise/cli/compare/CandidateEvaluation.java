@@ -9,7 +9,9 @@ import dev.clockwise.Topology;
 import dev.clockwise.cli.compare.ComparisonRow.KeyCounts;
 import dev.clockwise.cli.compare.NodeRemovals.Removal;
 import dev.clockwise.cli.options.StoredCopies;
+import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.internal.placement.Listing;
+import dev.clockwise.router.internal.resharding.RecentPlacements;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -37,7 +39,9 @@ final class CandidateEvaluation {
         this.candidate = candidate;
         this.scenario = scenario;
         this.topology = candidate.applyTo(scenario.topology());
-        this.placement = Placement.of(topology);
+        this.placement = candidate.isCurrent()
+                ? RecentPlacements.of(topology)
+                : InternalPlacement.forAllLists(topology, topology.replicas());
         this.balance = Balance.of(placement);
         this.afterJoin = tryCompute(
                 "join",

@@ -6,6 +6,8 @@ import dev.clockwise.Node;
 import dev.clockwise.Placement;
 import dev.clockwise.Share;
 import dev.clockwise.cli.options.StoredCopies;
+import dev.clockwise.internal.movement.ExactMovement;
+import dev.clockwise.internal.movement.ExpectedMovement;
 import dev.clockwise.placement.JumpBackRule;
 import dev.clockwise.placement.NativeRule;
 import dev.clockwise.topology.internal.text.Formatting;
@@ -366,11 +368,11 @@ record Recommendation(
             }
             Placement before = comparison.placement(current);
             Placement after = comparison.placement(choice);
-            try {
-                return Movement.of(before, after).moved();
-            } catch (IllegalArgumentException e) {
-                return null; // too many node pairs to compute the movement
-            }
+            return switch (Movement.bestMethod(before, after)) {
+                case EXACT -> ExactMovement.movedShare(before, after).orElseThrow();
+                case EXPECTED -> ExpectedMovement.movedShare(before, after);
+                case COUNTED -> null; // too many node pairs to compute the movement
+            };
         }
     }
 }

@@ -129,7 +129,7 @@ public final class DiffCommand extends ReportCommand {
                         .toList());
         boolean identical = exact == null ? sample.isIdentical() : exact.share().isZero();
         Diagnosis diagnosis =
-                identical ? null : diagnose(() -> Diagnosis.of(left.topology(), right.topology(), sample.retainedKeys));
+                identical ? null : diagnose(() -> Diagnosis.of(leftPlacement, rightPlacement, sample.retainedKeys));
         return new DiffReport(
                 side(left),
                 side(right),

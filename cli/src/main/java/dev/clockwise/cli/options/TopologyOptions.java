@@ -15,6 +15,7 @@ import dev.clockwise.imports.Format;
 import dev.clockwise.internal.placement.Listing;
 import dev.clockwise.placement.RingRule;
 import dev.clockwise.planner.Planner;
+import dev.clockwise.router.internal.resharding.RecentPlacements;
 import dev.clockwise.server.page.Lesson;
 import dev.clockwise.topology.document.DocumentException;
 import dev.clockwise.topology.document.Revision;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -294,9 +296,14 @@ public final class TopologyOptions {
         return false;
     }
 
-    /** Builds the placement, showing progress on a terminal if it is slow. */
+    /** Builds the placement, from the previous one if possible, and shows progress on a terminal if it is slow. */
     public static Placement buildPlacement(Terminal terminal, Topology topology) {
-        return BusyIndicator.run(terminal, "building the placement", () -> Placement.of(topology));
+        return buildPlacement(terminal, () -> RecentPlacements.of(topology));
+    }
+
+    /** Runs a function that builds a placement, and shows progress on a terminal if it is slow. */
+    public static Placement buildPlacement(Terminal terminal, Supplier<Placement> build) {
+        return BusyIndicator.run(terminal, "building the placement", build);
     }
 
     /** Fails if no node has a positive weight. */

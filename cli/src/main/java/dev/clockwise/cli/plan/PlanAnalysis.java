@@ -49,6 +49,8 @@ final class PlanAnalysis {
 
     PlanReport report(
             NamedTopology before, NamedTopology after, CopyChange.ReplicationFactors factors, StaleValues staleValues) {
+        // First, because it computes all preference lists, of which the stored copies may need only a sample.
+        CopyChange copyChange = CopyChange.of(movement, factors);
         boolean replicated = factors.before() > 1 || factors.after() > 1;
         StoredCopies oldCopies = replicated ? StoredCopies.of(movement.before(), factors.before()) : null;
         StoredCopies newCopies = replicated ? StoredCopies.of(movement.after(), factors.after()) : null;
@@ -66,7 +68,7 @@ final class PlanAnalysis {
                 flows(),
                 movement.arcs().size(),
                 Arc.countMoved(movement.arcs()),
-                CopyChange.of(movement, factors),
+                copyChange,
                 counts == null ? 0 : counts.keys(),
                 examples,
                 unsharded,

@@ -27,6 +27,7 @@ import dev.clockwise.cli.terminal.ReportCommand;
 import dev.clockwise.cli.terminal.Styled;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.inspect.StaleValues;
+import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.mover.cluster.SlotTransfer;
 import dev.clockwise.mover.cluster.WeightChange;
 import dev.clockwise.router.internal.resharding.ClusterReference;
@@ -218,8 +219,9 @@ public final class PlanCommand extends ReportCommand {
         CopyChange.ReplicationFactors reportedFactors = requestedCopies == factors.after()
                 ? factors
                 : new CopyChange.ReplicationFactors(requestedCopies, requestedCopies, false);
-        Placement from = TopologyOptions.buildPlacement(terminal, before.topology());
-        Placement to = TopologyOptions.buildPlacement(terminal, after.topology());
+        Placement from = TopologyOptions.buildPlacement(
+                terminal, () -> InternalPlacement.forAllLists(before.topology(), reportedFactors.before()));
+        Placement to = TopologyOptions.buildPlacement(terminal, () -> from.changedTo(after.topology()));
         try (OutputFiles files = openOutputFiles()) {
             MovedKeyCounts counts = keyFile == null
                     ? null

@@ -5,8 +5,10 @@ import dev.clockwise.Placement;
 import dev.clockwise.Position;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.internal.hash.Utf8;
+import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.internal.placement.Ownership;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consistent hashing with bounded loads, on top of any placement. A key goes to the first node in its preference list
@@ -47,15 +50,21 @@ public final class BoundedLoad {
     /** The maximum load factor. A higher bound would have no practical effect. */
     public static final BigDecimal MAX_FACTOR = BigDecimal.valueOf(1000);
 
-    private record Snapshot(Placement placement, Map<String, LoadCounter> counters) {
-        boolean tryAcquire(Node node, long total) {
-            return Objects.requireNonNull(counters.get(node.id())).tryAcquire(total);
+    /**
+     * A placement and its counters.
+     *
+     * @param counters by node id, including drained nodes and removed nodes that have load
+     * @param active the counters of the active nodes, in id order
+     */
+    private record Snapshot(InternalPlacement placement, Map<String, LoadCounter> counters, List<LoadCounter> active) {
+        LoadCounter counterOf(Node node) {
+            return Objects.requireNonNull(counters.get(node.id()));
         }
 
         /** Tries to acquire a node with the capacity that it would have if all weights summed to the given one. */
         boolean tryAcquire(Node node, long total, BigDecimal factor, BigDecimal totalWeight) {
-            LoadCounter counter = Objects.requireNonNull(counters.get(node.id()));
-            return LoadCounter.of(node, factor, totalWeight, counter.minCapacity(), counter.count())
+            LoadCounter counter = counterOf(node);
+            return LoadCounter.of(node, counter.index(), factor, totalWeight, counter.minCapacity(), counter.count())
                     .tryAcquire(total);
         }
     }
@@ -70,7 +79,7 @@ public final class BoundedLoad {
     private BoundedLoad(Placement placement, BigDecimal factor, int minCapacity) {
         this.factor = factor;
         this.minCapacity = minCapacity;
-        this.current = new Snapshot(placement, Map.of());
+        this.current = new Snapshot(InternalPlacement.of(placement), Map.of(), List.of());
         update(placement);
     }
 
@@ -119,11 +128,24 @@ public final class BoundedLoad {
      *     active, in which case nothing was acquired
      */
     public Node acquire(byte[] bytes, int offset, int length) {
+        return nodeOf(acquireCounter(bytes, offset, length));
+    }
+
+    /** Like {@link #acquire(byte[], int, int)}, but returns the node's counter, or null if no node is active. */
+    @Nullable
+    LoadCounter acquireCounter(byte[] bytes, int offset, int length) {
         Snapshot snapshot = current;
-        Node owner = snapshot.placement().advanced().owner(bytes, offset, length);
-        return tryOwner(snapshot, owner)
+        if (snapshot.active().isEmpty()) {
+            return null;
+        }
+        LoadCounter owner = snapshot.active().get(snapshot.placement().ownerNumber(bytes, offset, length));
+        return owner.tryAcquire(total.incrementAndGet())
                 ? owner
                 : acquireFallback((placement, n) -> placement.advanced().owners(bytes, offset, length, n));
+    }
+
+    private static Node nodeOf(@Nullable LoadCounter counter) {
+        return counter == null ? Node.NONE : counter.node();
     }
 
     /** Acquires a node for a key; see {@link #acquire(byte[], int, int)}. */
@@ -156,20 +178,26 @@ public final class BoundedLoad {
      * @return the acquired node, or {@link Node#NONE} if no active node is healthy
      */
     public Node acquire(String key, Predicate<? super Node> isHealthy) {
-        Node acquired = Node.NONE;
+        return nodeOf(acquireCounter(key, isHealthy));
+    }
+
+    /** Like {@link #acquire(String, Predicate)}, but returns the node's counter, or null if no node is healthy. */
+    @Nullable
+    LoadCounter acquireCounter(String key, Predicate<? super Node> isHealthy) {
+        LoadCounter acquired = null;
         total.incrementAndGet();
         try {
             acquired = acquireHealthy(key, isHealthy);
             return acquired;
         } finally {
-            if (acquired.isNone()) {
+            if (acquired == null) {
                 total.decrementAndGet();
             }
         }
     }
 
     /** Acquires a healthy node with spare capacity. The total has already been incremented. */
-    private Node acquireHealthy(String key, Predicate<? super Node> isHealthy) {
+    private @Nullable LoadCounter acquireHealthy(String key, Predicate<? super Node> isHealthy) {
         while (true) {
             Snapshot snapshot = current;
             // The normal capacities are never too high, and suffice as long as all visited nodes are healthy.
@@ -178,20 +206,20 @@ public final class BoundedLoad {
                 if (!isHealthy.test(node)) {
                     break;
                 }
-                if (snapshot.tryAcquire(node, total.get())) {
-                    return node;
+                if (snapshot.counterOf(node).tryAcquire(total.get())) {
+                    return snapshot.counterOf(node);
                 }
             }
             Map<String, BigDecimal> healthy = Ownership.of(snapshot.placement()).nodes().stream()
                     .filter(isHealthy)
                     .collect(Collectors.toMap(Node::id, Node::weight));
             if (healthy.isEmpty()) {
-                return Node.NONE;
+                return null;
             }
             BigDecimal healthyWeight = healthy.values().stream().reduce(BigDecimal.ZERO, BigDecimal::add);
             for (Node node : candidates) {
                 if (healthy.containsKey(node.id()) && snapshot.tryAcquire(node, total.get(), factor, healthyWeight)) {
-                    return node;
+                    return snapshot.counterOf(node);
                 }
             }
         }
@@ -204,32 +232,24 @@ public final class BoundedLoad {
     public Node acquireAt(Position position) {
         Snapshot snapshot = current;
         Node owner = snapshot.placement().advanced().ownerAt(position);
-        return tryOwner(snapshot, owner)
+        return owner.isNone() || snapshot.counterOf(owner).tryAcquire(total.incrementAndGet())
                 ? owner
-                : acquireFallback((placement, n) -> placement.advanced().ownersAt(position, n));
-    }
-
-    /**
-     * Increments the total and returns whether the owner was acquired. If there is no owner, returns true without
-     * counting.
-     */
-    private boolean tryOwner(Snapshot snapshot, Node owner) {
-        return owner.isNone() || snapshot.tryAcquire(owner, total.incrementAndGet());
+                : nodeOf(acquireFallback((placement, n) -> placement.advanced().ownersAt(position, n)));
     }
 
     /** Tries increasingly long preference lists until a node is acquired. The total has already been incremented. */
-    private Node acquireFallback(BiFunction<Placement, Integer, PreferenceList> lists) {
+    private @Nullable LoadCounter acquireFallback(BiFunction<Placement, Integer, PreferenceList> lists) {
         int copies = 4;
         while (true) {
             Snapshot snapshot = current;
             PreferenceList list = lists.apply(snapshot.placement(), copies);
             if (list.isEmpty()) {
                 total.decrementAndGet();
-                return Node.NONE;
+                return null;
             }
             for (Node node : list) {
-                if (snapshot.tryAcquire(node, total.get())) {
-                    return node;
+                if (snapshot.counterOf(node).tryAcquire(total.get())) {
+                    return snapshot.counterOf(node);
                 }
             }
             copies = 2 * list.size();
@@ -243,10 +263,13 @@ public final class BoundedLoad {
      * @throws IllegalStateException if the node's load is zero, in which case nothing changes
      */
     public void release(Node node) {
-        if (node.isNone()) {
-            return;
+        if (!node.isNone()) {
+            release(node, current.counters().get(node.id()));
         }
-        LoadCounter counter = current.counters().get(node.id());
+    }
+
+    /** Releases a node's counter, which may be that of an earlier placement. */
+    void release(Node node, @Nullable LoadCounter counter) {
         if (counter == null || !counter.release()) {
             throw new IllegalStateException("node " + node.quotedId()
                     + " has no load to release: call release exactly once per acquire; the loads are unchanged");
@@ -264,13 +287,18 @@ public final class BoundedLoad {
         Map<String, LoadCounter> counters = new HashMap<>();
         BigDecimal totalWeight =
                 next.topology().nodes().stream().map(Node::weight).reduce(BigDecimal.ZERO, BigDecimal::add);
+        List<LoadCounter> active = new ArrayList<>();
         for (Node node : next.topology().nodes()) {
             LoadCounter existing = removed.remove(node.id());
             AtomicLong count = existing == null ? new AtomicLong() : existing.count();
-            counters.put(node.id(), LoadCounter.of(node, factor, totalWeight, minCapacity, count));
+            LoadCounter counter = LoadCounter.of(node, active.size(), factor, totalWeight, minCapacity, count);
+            counters.put(node.id(), counter);
+            if (node.isActive()) {
+                active.add(counter);
+            }
         }
-        removed.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, 0, counter.count())));
-        current = new Snapshot(next, counters);
+        removed.forEach((id, counter) -> counters.put(id, new LoadCounter(counter.node(), 0, 0, 0, counter.count())));
+        current = new Snapshot(InternalPlacement.of(next), counters, active);
         removed.values().forEach(LoadCounter::retireIfIdle);
     }
 

@@ -1,15 +1,20 @@
 package dev.clockwise.load;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.clockwise.HashRing;
 import dev.clockwise.Node;
+import dev.clockwise.Placement;
+import dev.clockwise.internal.hash.Utf8;
+import dev.clockwise.internal.placement.Ownership;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Balances requests over the members of a {@link HashRing} with {@linkplain BoundedLoad bounded loads}. A key goes to its
@@ -37,13 +42,13 @@ public final class BoundedRing<T> {
     public static final class Lease<T> implements AutoCloseable {
 
         private final BoundedLoad load;
-        private final Node node;
+        private final LoadCounter counter;
         private final T value;
         private final AtomicBoolean closed = new AtomicBoolean();
 
-        private Lease(BoundedLoad load, Node node, T value) {
+        private Lease(BoundedLoad load, LoadCounter counter, T value) {
             this.load = load;
-            this.node = node;
+            this.counter = counter;
             this.value = value;
         }
 
@@ -54,28 +59,47 @@ public final class BoundedRing<T> {
 
         /** Returns the member's node. */
         public Node node() {
-            return node;
+            return counter.node();
         }
 
         /** Releases the load, even if the member has been removed. Does not close the value. Idempotent. */
         @Override
         public void close() {
             if (!closed.getAndSet(true)) {
-                load.release(node);
+                load.release(counter.node(), counter);
             }
+        }
+    }
+
+    /**
+     * The values of a ring's members.
+     *
+     * @param byId the ring's own map, of which it returns a new instance after each change
+     * @param active the values of the active nodes, in id order; incomplete if {@code byId} is outdated
+     */
+    private record Members<T>(Map<String, T> byId, List<T> active) {
+        static <T> Members<T> of(Map<String, T> byId, Placement placement) {
+            return new Members<>(
+                    byId,
+                    Ownership.of(placement).nodes().stream()
+                            .map(Node::id)
+                            .filter(byId::containsKey)
+                            .map(byId::get)
+                            .toList());
         }
     }
 
     private final HashRing<T> ring;
     private final BoundedLoad load;
 
-    /** The members for which {@code load} was last updated. The ring returns a new instance after each change. */
-    private volatile Map<String, T> members;
+    /** The members for which {@code load} was last updated. */
+    private volatile Members<T> members;
 
     private BoundedRing(HashRing<T> ring, Number factor, int minCapacity) {
         this.ring = ring;
-        members = ring.members();
+        Map<String, T> values = ring.members();
         load = BoundedLoad.of(ring.placement(), factor, minCapacity);
+        members = Members.of(values, load.placement());
     }
 
     /**
@@ -98,22 +122,27 @@ public final class BoundedRing<T> {
      * @throws IllegalStateException if the ring has no member with a positive weight
      */
     public Lease<T> acquire(byte[] key) {
-        return require(tryAcquire(values -> load.acquire(key)));
+        Lease<T> lease = tryAcquire(values -> load.acquireCounter(key, 0, key.length));
+        if (lease == null) {
+            throw new IllegalStateException(
+                    "the ring has no member with a positive weight: put one before acquiring a key");
+        }
+        return lease;
     }
 
     /** Like {@link #acquire(byte[])}, for a string key. */
     public Lease<T> acquire(String key) {
-        return require(tryAcquire(values -> load.acquire(key)));
+        return acquire(key.getBytes(UTF_8));
     }
 
     /** Like {@link #acquire(byte[])}, for a numeric key. */
     public Lease<T> acquire(long key) {
-        return require(tryAcquire(values -> load.acquire(key)));
+        return acquire(Utf8.of(key, ring.placement().topology().rule()).toArray());
     }
 
     /** Like {@link #acquire(byte[])}, for a UUID key. */
     public Lease<T> acquire(UUID key) {
-        return require(tryAcquire(values -> load.acquire(key)));
+        return acquire(Utf8.of(key, ring.placement().topology().rule()).toArray());
     }
 
     /**
@@ -121,10 +150,10 @@ public final class BoundedRing<T> {
      * none. The predicate may run several times for each member, so it should be cheap.
      */
     public Optional<Lease<T>> acquireFirst(String key, Predicate<? super T> isHealthy) {
-        return tryAcquire(values -> load.acquire(key, node -> {
+        return Optional.ofNullable(tryAcquire(values -> load.acquireCounter(key, node -> {
             T value = values.get(node.id());
             return value != null && isHealthy.test(value);
-        }));
+        })));
     }
 
     /** Returns the load and capacity of each member; see {@link BoundedLoad#loads}. */
@@ -134,43 +163,39 @@ public final class BoundedRing<T> {
     }
 
     /** Repeats the acquisition until the ring did not change during it, so that the node matches the values. */
-    private Optional<Lease<T>> tryAcquire(Function<Map<String, T>, Node> acquireNode) {
+    private @Nullable Lease<T> tryAcquire(Function<Map<String, T>, @Nullable LoadCounter> acquireCounter) {
         while (true) {
-            Map<String, T> values = followRing();
-            Node node = acquireNode.apply(values);
+            Members<T> values = followRing();
+            LoadCounter counter = acquireCounter.apply(values.byId());
             if (isCurrent(values)) {
-                return node.isNone()
-                        ? Optional.empty()
-                        : Optional.of(new Lease<>(load, node, Objects.requireNonNull(values.get(node.id()))));
+                return counter == null
+                        ? null
+                        : new Lease<>(load, counter, values.active().get(counter.index()));
             }
-            load.release(node);
+            if (counter != null) {
+                load.release(counter.node(), counter);
+            }
         }
     }
 
-    private Map<String, T> followRing() {
-        Map<String, T> values = members;
+    private Members<T> followRing() {
+        Members<T> values = members;
         return isCurrent(values) ? values : update();
     }
 
-    private synchronized Map<String, T> update() {
-        Map<String, T> values = members;
-        if (!isCurrent(values)) {
+    private synchronized Members<T> update() {
+        if (!isCurrent(members)) {
             // If the ring changes between these two reads, the values are outdated, and the caller tries again.
-            values = ring.members();
+            Map<String, T> values = ring.members();
             load.update(ring.placement());
-            members = values;
+            members = Members.of(values, load.placement());
         }
-        return values;
+        return members;
     }
 
     @SuppressWarnings("ReferenceEquality") // a change of weights leaves the maps equal
-    private boolean isCurrent(Map<String, T> values) {
-        return values == ring.members();
-    }
-
-    private Lease<T> require(Optional<Lease<T>> lease) {
-        return lease.orElseThrow(() -> new IllegalStateException(
-                "the ring has no member with a positive weight: put one before acquiring a key"));
+    private boolean isCurrent(Members<T> values) {
+        return values.byId() == ring.members();
     }
 
     @Override

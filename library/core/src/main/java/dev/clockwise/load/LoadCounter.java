@@ -8,23 +8,25 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Tracks the load of one node for {@link BoundedLoad}.
  *
+ * @param index the node's index among the active nodes, if it is one of them
  * @param maxFraction the fraction of the total load that the node may carry, in units of 2^-53, rounded down
  * @param minCapacity the capacity at any total load
  * @param count the current load; the same instance is shared across topology updates
  */
-record LoadCounter(Node node, long maxFraction, int minCapacity, AtomicLong count) {
+record LoadCounter(Node node, int index, long maxFraction, int minCapacity, AtomicLong count) {
 
     private static final int FRACTION_BITS = 53;
 
     /** Marks the counter of a removed, idle node, so that a thread using an older topology cannot increment it. */
     private static final long RETIRED = -1;
 
-    static LoadCounter of(Node node, BigDecimal factor, BigDecimal totalWeight, int minCapacity, AtomicLong count) {
+    static LoadCounter of(
+            Node node, int index, BigDecimal factor, BigDecimal totalWeight, int minCapacity, AtomicLong count) {
         BigDecimal scaled = factor.multiply(node.weight()).multiply(BigDecimal.valueOf(1L << FRACTION_BITS));
         long maxFraction = node.isActive()
                 ? Math.max(1, scaled.divide(totalWeight, 0, RoundingMode.DOWN).longValueExact())
                 : 0;
-        return new LoadCounter(node, maxFraction, node.isActive() ? minCapacity : 0, count);
+        return new LoadCounter(node, index, maxFraction, node.isActive() ? minCapacity : 0, count);
     }
 
     /** Returns the node's maximum load at the given total load, rounded up. */

@@ -149,7 +149,7 @@ public record SlotTableRule(PositionHash keyHash) implements NativeRule {
                 claims[slot] = (char) scores.bestNode(slot);
             }
         }
-        return new Slots(keyHash.space(), activeNodes, scores, claims, 0, replicas);
+        return new Slots(keyHash.space(), scores, claims, 0, replicas);
     }
 
     /** Returns the index of the node that claims each slot. */

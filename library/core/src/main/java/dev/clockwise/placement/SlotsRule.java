@@ -147,7 +147,20 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         RendezvousScores scores = new RendezvousScores(activeNodes);
         SlotOwners owners = SlotOwners.compute(scores, 1 << bits);
         capacity.ifPresent(factor -> owners.enforceCapacity(activeNodes.active(), factor));
-        return buildPlacement(topology, activeNodes, buildTable(topology, activeNodes, scores, owners), footprint);
+        return buildPlacement(topology, activeNodes, buildTable(topology, scores, owners), footprint);
+    }
+
+    /** Ranks the nodes once for both owners and lists, unless a capacity limit changes the owners afterward. */
+    @Override
+    public Placement placeForAllLists(Topology topology) {
+        ActiveNodes activeNodes = new ActiveNodes(topology);
+        if (capacity.isPresent() || activeNodes.count() < 2) {
+            return place(topology);
+        }
+        Footprint footprint = footprint(topology);
+        Slots table = Slots.rankWithLists(
+                keyHash.space(), new RendezvousScores(activeNodes), 1 << bits, shift(), topology.replicas());
+        return buildPlacement(topology, activeNodes, table, footprint);
     }
 
     /** Updates the table incrementally, unless a capacity limit makes the slots depend on each other. */
@@ -163,11 +176,11 @@ public record SlotsRule(PositionHash keyHash, int bits, Optional<BigDecimal> cap
         Footprint footprint = footprint(after);
         RendezvousScores scores = new RendezvousScores(activeNodes);
         SlotOwners owners = SlotOwners.computeIncrementally(table, scores);
-        return buildPlacement(after, activeNodes, buildTable(after, activeNodes, scores, owners), footprint);
+        return buildPlacement(after, activeNodes, buildTable(after, scores, owners), footprint);
     }
 
-    private Slots buildTable(Topology topology, ActiveNodes activeNodes, RendezvousScores scores, SlotOwners owners) {
-        return new Slots(keyHash.space(), activeNodes, scores, owners.toArray(), shift(), topology.replicas());
+    private Slots buildTable(Topology topology, RendezvousScores scores, SlotOwners owners) {
+        return new Slots(keyHash.space(), scores, owners.toArray(), shift(), topology.replicas());
     }
 
     private Placement buildPlacement(Topology topology, ActiveNodes activeNodes, Arcs arcs, Footprint footprint) {

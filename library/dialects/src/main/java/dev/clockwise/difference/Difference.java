@@ -76,9 +76,10 @@ public record Difference(Share share, Optional<FirstPosition> first) {
         int[] leftIndexes = matchIndexes(left, right, match);
         KeyMeasure.Tally differingPositions = measure.tally();
         List<FirstPosition> first = new ArrayList<>(1);
-        ArcSweep.forEach(left, right, (leftCell, rightCell, from, to) -> {
+        ArcSweep.forEach(left, right, (leftCell, rightCell) -> {
             if (leftIndexes[right.ownerNumber(rightCell)] != left.ownerNumber(leftCell)) {
-                differingPositions.add(from, to);
+                Position from = ArcSweep.start(left, leftCell, right, rightCell);
+                differingPositions.add(from, ArcSweep.end(left, leftCell, right, rightCell));
                 // Do not report a position that a narrow hash can never produce.
                 if (first.isEmpty() && !differingPositions.share().isZero()) {
                     first.add(new FirstPosition(from, left.owner(leftCell), right.owner(rightCell)));

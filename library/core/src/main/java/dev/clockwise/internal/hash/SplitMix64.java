@@ -35,7 +35,7 @@ public final class SplitMix64 {
     }
 
     /** Returns the upper 31 bits of {@link #first}, which the finalizer's last step does not change. */
-    public static int upperBits(long state) {
+    public static long upperBits(long state) {
         return upperBitsAfter(firstRound(state + GOLDEN_GAMMA));
     }
 
@@ -50,7 +50,7 @@ public final class SplitMix64 {
      *     {@link #BLOCK_SIZE}
      * @return the number of states found
      */
-    public static int findHighOutputs(long firstState, int min, int[] offsets) {
+    public static int findHighOutputs(long firstState, long min, int[] offsets) {
         long aligned = firstState + GOLDEN_GAMMA - MISALIGNMENT;
         int permutation = (int) xorShift(aligned) & (BLOCK_SIZE - 1);
         long product = firstRound(aligned + permutation);
@@ -70,7 +70,7 @@ public final class SplitMix64 {
     }
 
     /** Returns the index of the progression's next term with a high output, or the block size if there is none. */
-    private static int nextHigh(long firstProduct, int from, int min) {
+    private static int nextHigh(long firstProduct, int from, long min) {
         long product = firstProduct + from * FIRST_MULTIPLIER;
         for (int i = from; i < BLOCK_SIZE; i++, product += FIRST_MULTIPLIER) {
             if (upperBitsAfter(product) >= min) {
@@ -92,7 +92,7 @@ public final class SplitMix64 {
         return (a ^ (a >>> 27)) * SECOND_MULTIPLIER;
     }
 
-    private static int upperBitsAfter(long firstRound) {
-        return (int) (secondRound(firstRound) >>> 33);
+    private static long upperBitsAfter(long firstRound) {
+        return secondRound(firstRound) >>> 33;
     }
 }

@@ -38,7 +38,7 @@ final class ArcList extends AbstractList<Arc> implements RandomAccess {
     /** Computes the arcs of the movement from {@code before} to {@code after} in linear time. */
     static ArcList of(Arcs before, Arcs after) {
         ArcList list = new ArcList(before, after);
-        ArcSweep.forEach(before, after, (cellBefore, cellAfter, from, to) -> list.append(cellBefore, cellAfter));
+        ArcSweep.forEach(before, after, list::append);
         return list;
     }
 

@@ -72,7 +72,9 @@ public final class CopySweep {
                 copiesAfter, sweep.nodeCopies(after.topology()), sweep.changedArcs(copiesBefore, copiesAfter));
     }
 
-    private void add(int cellBefore, int cellAfter, Position from, Position to) {
+    private void add(int cellBefore, int cellAfter) {
+        Position from = ArcSweep.start(before, cellBefore, after, cellAfter);
+        Position to = ArcSweep.end(before, cellBefore, after, cellAfter);
         readLists(cellBefore, cellAfter);
         for (int node : listBefore) {
             (contains(listAfter, node) ? totalsOf(node).kept : totalsOf(node).dropped).add(from, to);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The exact flows between two placements with the same key hash, computed with integer arithmetic over the whole space.
@@ -29,10 +30,18 @@ public record ExactMovement(List<Flow> flows, List<Arc> arcs) {
     }
 
     /**
-     * Returns the share of keys that change owner, or empty if the common period is too long. Both placements must be
-     * partitions with the same key hash.
+     * Returns the share of keys that change owner without listing the flows, or empty if a placement does not consist
+     * of arcs and the common period is too long. Both placements must be partitions with the same key hash.
      */
     public static Optional<Share> movedShare(Placement before, Placement after) {
+        if (Ownership.of(before) instanceof Arcs from && Ownership.of(after) instanceof Arcs to) {
+            KeyMeasure.Tally moved = KeyMeasure.of(before.advanced().keyHash()).tally();
+            ArcList arcs = ArcList.of(from, to);
+            IntStream.range(0, arcs.runCount())
+                    .filter(arcs::isMoved)
+                    .forEach(run -> moved.add(arcs.start(run), arcs.end(run)));
+            return Optional.of(moved.share());
+        }
         return Optional.of(new PeriodicMovement(before, after))
                 .filter(PeriodicMovement::hasShortPeriod)
                 .map(PeriodicMovement::movedShare);

@@ -15,9 +15,12 @@ import dev.clockwise.internal.placement.RendezvousOwnership;
 import dev.clockwise.internal.placement.Residues;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Computes the statistically expected flows between two placements whose movement cannot be computed exactly. */
 public final class ExpectedMovement {
@@ -52,28 +55,50 @@ public final class ExpectedMovement {
 
     /** Returns the flows from old owners to new owners. Keys that stay on the same node may or may not be included. */
     public static List<Flow> of(Placement before, Placement after) {
+        return relatedFlows(before, after).orElseGet(() -> independentFlows(before, after));
+    }
+
+    /** Returns the share of keys that change owner. Independent placements take O(nodes) instead of O(node pairs). */
+    public static Share movedShare(Placement before, Placement after) {
+        Map<String, Share> sharesAfter = new HashMap<>();
+        ownerShares(after).forEach((node, share) -> sharesAfter.put(node.id(), share));
+        Stream<Share> moved = relatedFlows(before, after)
+                .map(flows -> flows.stream()
+                        .filter(flow -> !flow.from().id().equals(flow.to().id()))
+                        .map(Flow::share))
+                .orElseGet(() -> ownerShares(before).entrySet().stream()
+                        .map(old -> old.getValue()
+                                .times(Share.of(1, 1)
+                                        .minusOrZero(sharesAfter.getOrDefault(
+                                                old.getKey().id(), Share.ZERO)))));
+        return moved.reduce(Share.ZERO, Share::plus);
+    }
+
+    /** Returns the flows if a key's new owner depends on its old one, or empty if the owners are independent. */
+    private static Optional<List<Flow>> relatedFlows(Placement before, Placement after) {
         boolean unrelated = !haveCompatibleRankings(before, after)
                 || !before.advanced().keyHash().equals(after.advanced().keyHash())
                 || Ownership.of(before).nodes().isEmpty()
                 || Ownership.of(after).nodes().isEmpty();
         if (unrelated) {
-            return independentFlows(before, after);
+            return Optional.empty();
         }
         if (EnumeratedArcs.unwrap(Ownership.of(before)) instanceof RendezvousOwnership from
                 && EnumeratedArcs.unwrap(Ownership.of(after)) instanceof RendezvousOwnership to) {
-            return new RendezvousFlows(from, to).flows();
+            return Optional.of(new RendezvousFlows(from, to).flows());
         }
         if (EnumeratedArcs.unwrap(Ownership.of(before)) instanceof RankedOwnership from
                 && EnumeratedArcs.unwrap(Ownership.of(after)) instanceof RankedOwnership to) {
-            return from.kind() == Ranking.Kind.DRAW
-                    ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
-                    : jumpFlows(from.listed(), to.listed());
+            return Optional.of(
+                    from.kind() == Ranking.Kind.DRAW
+                            ? new RendezvousFlows(from.nodes(), from::weight, to.nodes(), to::weight).flows()
+                            : jumpFlows(from.listed(), to.listed()));
         }
         if (EnumeratedArcs.unwrap(Ownership.of(before)) instanceof BucketOwnership from
                 && EnumeratedArcs.unwrap(Ownership.of(after)) instanceof BucketOwnership to) {
-            return BucketFlows.of(from, to);
+            return Optional.of(BucketFlows.of(from, to));
         }
-        return independentFlows(before, after);
+        return Optional.empty();
     }
 
     /** Returns false only if both placements use a {@link Ranking} and the rankings differ. */

@@ -48,14 +48,10 @@ final class Intersections {
     }
 
     Position start(int index) {
-        Position startBefore = before.start(cellsBefore[index]);
-        Position startAfter = after.start(cellsAfter[index]);
-        return startBefore.compareTo(startAfter) >= 0 ? startBefore : startAfter;
+        return ArcSweep.start(before, cellsBefore[index], after, cellsAfter[index]);
     }
 
     Position end(int index) {
-        Position endBefore = before.end(cellsBefore[index]);
-        Position endAfter = after.end(cellsAfter[index]);
-        return endBefore.compareTo(endAfter) <= 0 ? endBefore : endAfter;
+        return ArcSweep.end(before, cellsBefore[index], after, cellsAfter[index]);
     }
 }

@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -98,11 +99,36 @@ final class PeriodicMovement {
 
     private long[] countPositions(BigInteger end, int groups, IntBinaryOperator groupOf) {
         long[] counts = new long[groups];
-        for (int position = end.intValueExact() - 1; position >= 0; position--) {
-            counts[
-                    groupOf.applyAsInt(
-                            before.ownerNumber(before.cellAt(position)), after.ownerNumber(after.cellAt(position)))]++;
+        IntSupplier ownersBefore = ownersInOrder(before);
+        IntSupplier ownersAfter = ownersInOrder(after);
+        for (int remaining = end.intValueExact(); remaining > 0; remaining--) {
+            counts[groupOf.applyAsInt(ownersBefore.getAsInt(), ownersAfter.getAsInt())]++;
         }
         return counts;
+    }
+
+    /** Returns the owner indexes of the positions from 0 upward. Residues are visited in order instead of searched. */
+    private static IntSupplier ownersInOrder(Partition partition) {
+        if (!(partition instanceof Residues residues)) {
+            return IntStream.iterate(0, position -> position + 1)
+                    .map(position -> partition.ownerNumber(partition.cellAt(position)))
+                    .iterator()::nextInt;
+        }
+        return new IntSupplier() {
+            private int cell = -1;
+            private int owner;
+            private long remainingInCell;
+
+            @Override
+            public int getAsInt() {
+                while (remainingInCell == 0) {
+                    cell = cell + 1 == partition.cells() ? 0 : cell + 1;
+                    owner = partition.ownerNumber(cell);
+                    remainingInCell = residues.first(cell + 1) - residues.first(cell);
+                }
+                remainingInCell--;
+                return owner;
+            }
+        };
     }
 }

@@ -4,6 +4,7 @@ import dev.clockwise.Node;
 import dev.clockwise.PreferenceList;
 import dev.clockwise.Topology;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import java.util.Map;
  * {@link Node#NONE}.
  */
 public final class ActiveNodes {
+
+    private static final Comparator<Node> BY_ID = Comparator.comparing(Node::id, Node.ID_ORDER);
 
     private final Node[] nodes;
     private final int[] zoneOf;
@@ -51,6 +54,11 @@ public final class ActiveNodes {
 
     public Node node(int index) {
         return nodes[index];
+    }
+
+    /** Returns the index of an active node, or {@link #count} for {@link Node#NONE}. O(log nodes). */
+    public int indexOf(Node node) {
+        return node.isNone() ? count() : Arrays.binarySearch(nodes, 0, count(), node, BY_ID);
     }
 
     /** Returns the index of a node's zone. */

@@ -32,8 +32,24 @@ public interface InternalPlacement extends Placement, Placement.Advanced {
         return PartialPlacement.build(topology, topology.rule()::place);
     }
 
+    /** Like {@link Placement#of}, but faster if the caller then reads all preference lists of {@code copies} nodes. */
+    static Placement forAllLists(Topology topology, int copies) {
+        NodeSettings.requireUsed(topology);
+        return copies > 1 ? PartialPlacement.build(topology, topology.rule()::placeForAllLists) : build(topology);
+    }
+
+    /** Like {@link #build}, but reuses parts of this placement if the rule can. */
+    default Placement derive(Topology topology) {
+        return PartialPlacement.build(topology, next -> next.rule().patch(fullySharded(), next));
+    }
+
     /** Returns the assignment of positions to nodes, from which balance and movement are computed. */
     Ownership ownership();
+
+    /** Returns the index of a key's owner in the nodes of the {@link #ownership}, or 0 if there are none. */
+    default int ownerNumber(byte[] bytes, int offset, int length) {
+        return ownership().activeNodes().indexOf(owner(bytes, offset, length));
+    }
 
     /** Returns whether the rule places a key. If not, the key belongs to the {@linkplain Sharding unsharded node}. */
     default boolean isSharded(byte[] bytes, int offset, int length) {

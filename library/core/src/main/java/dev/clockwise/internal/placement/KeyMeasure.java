@@ -4,6 +4,7 @@ import dev.clockwise.Position;
 import dev.clockwise.Share;
 import dev.clockwise.hash.PositionHash;
 import java.math.BigInteger;
+import java.util.List;
 
 /**
  * Converts sets of positions into shares of the keys, by counting how many hash values map to each position.
@@ -63,6 +64,24 @@ public final class KeyMeasure {
     /** Returns the first position that receives an extra hash value, or 0 if there is none. */
     public BigInteger firstExtra() {
         return firstExtra;
+    }
+
+    /** Returns the share of the keys of which each node stores one of {@code copies}, by node index. O(cells). */
+    public List<Share> storedShares(Arcs arcs, int copies) {
+        List<Tally> tallies = arcs.nodes().stream().map(node -> tally()).toList();
+        int[] list = new int[arcs.activeNodes().listSize(copies)];
+        arcs.prepareLists(copies, null);
+        for (int cell = 0; cell < arcs.cells(); cell++) {
+            if (list.length == 1) {
+                list[0] = arcs.ownerNumber(cell);
+            } else {
+                arcs.writeOwnerNumbers(cell, list, list.length);
+            }
+            for (int node : list) {
+                tallies.get(node).add(arcs.start(cell), arcs.end(cell));
+            }
+        }
+        return tallies.stream().map(Tally::share).toList();
     }
 
     /** Returns a new, empty accumulator of positions. */

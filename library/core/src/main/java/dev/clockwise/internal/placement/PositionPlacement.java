@@ -86,6 +86,13 @@ public final class PositionPlacement implements InternalPlacement {
     }
 
     @Override
+    public int ownerNumber(byte[] bytes, int offset, int length) {
+        return fitsInLong
+                ? ownership.ownerNumberAt(keyHash.positionAsLong(bytes, offset, length))
+                : InternalPlacement.super.ownerNumber(bytes, offset, length);
+    }
+
+    @Override
     public Node ownerAt(long position) {
         return ownership.ownerAt(modulus == 0 ? position : Long.remainderUnsigned(position, modulus));
     }

@@ -55,6 +55,7 @@ public final class RendezvousScores {
     /** A lower bound for the cost of any node whose draw is not within its share of the highest possible draw. */
     private final long costOfOneShare;
 
+    private final int costShift;
     private final boolean equalWeights;
 
     public RendezvousScores(ActiveNodes activeNodes) {
@@ -85,6 +86,7 @@ public final class RendezvousScores {
         }
         // A draw at a distance x from 1 has a logarithm of at least x * log2(e), and x is above weight / total.
         costOfOneShare = cost(LOG2_E, scaledLowest.divide(total).longValue());
+        costShift = Long.SIZE - Long.numberOfLeadingZeros(costOfOneShare >> 16);
     }
 
     /** Returns the memory used by the arrays. */
@@ -125,6 +127,11 @@ public final class RendezvousScores {
         return cost(Log2.MAX_BOUND_ERROR, inverseWeights[node]) + 3;
     }
 
+    /** Returns the right shift that reduces a typical winner's cost to about 16 bits. */
+    int costShift() {
+        return costShift;
+    }
+
     private static long cost(long log, long inverseWeight) {
         return Math.multiplyHigh(log << LOG_SHIFT, inverseWeight);
     }
@@ -133,8 +140,8 @@ public final class RendezvousScores {
      * Returns the {@linkplain SplitMix64#upperBits upper bits} that a node's draw needs for a shortlist of about 2^width
      * nodes. With a lower draw, its cost is above {@link #costLimit}.
      */
-    int minUpperBits(int node, int width) {
-        return (int) Math.max(0, (1L << 31) - ((shares[node] + 1L) << width));
+    long minUpperBits(int node, int width) {
+        return (1L << 31) - ((shares[node] + 1L) << width);
     }
 
     /** Returns a cost that is below that of every node that misses a shortlist of about 2^width nodes. */
@@ -172,7 +179,7 @@ public final class RendezvousScores {
         int preferringLast = 0;
         int preferringFirst = 0;
         for (int node = 0; node < seeds.length; node++) {
-            int key = (SplitMix64.upperBits(input ^ seeds[node]) & ~INDEX_MASK) | node;
+            int key = ((int) SplitMix64.upperBits(input ^ seeds[node]) & ~INDEX_MASK) | node;
             preferringLast = Math.max(preferringLast, key);
             preferringFirst = Math.max(preferringFirst, key ^ INDEX_MASK);
         }
@@ -191,7 +198,7 @@ public final class RendezvousScores {
 
     /** Compares the draws of two nodes, which may be for different inputs. The better draw sorts first. */
     int compare(long draw, int node, long otherDraw, int other) {
-        int order = equalWeights ? 0 : compareCosts(draw, node, otherDraw, other);
+        int order = weights[node] == weights[other] ? 0 : compareCosts(draw, node, otherDraw, other);
         if (order == 0) {
             order = Long.compareUnsigned(otherDraw, draw);
         }
@@ -202,14 +209,9 @@ public final class RendezvousScores {
     private int compareCosts(long draw, int node, long otherDraw, int other) {
         long estimate = costEstimate(draw, node);
         long otherEstimate = costEstimate(otherDraw, other);
-        return areDistinguishable(estimate, node, otherEstimate, other)
+        return Math.abs(estimate - otherEstimate) > maxEstimateError(node) + maxEstimateError(other)
                 ? Long.compare(estimate, otherEstimate)
                 : compareProducts(log(draw), weights[other], log(otherDraw), weights[node]);
-    }
-
-    /** Returns whether the costs of two nodes are certain to have the order of their estimates. */
-    boolean areDistinguishable(long estimate, int node, long otherEstimate, int other) {
-        return Math.abs(estimate - otherEstimate) > maxEstimateError(node) + maxEstimateError(other);
     }
 
     /** Compares a * b with c * d without overflow. All arguments must be non-negative. */

@@ -30,7 +30,7 @@ public sealed interface Residues extends Partition, NodeOrder permits ResidueRun
         long remainder = quotientAndRemainder[1].longValueExact();
         long[] residues = new long[nodes().size() + 1];
         long[] residuesBelowRemainder = new long[residues.length];
-        for (int cell = 0; cell < cells(); cell++) {
+        for (int cell = 0; cell < cells() && end.signum() > 0; cell++) {
             int owner = ownerNumber(cell);
             long width = first(cell + 1) - first(cell);
             residues[owner] += width;

@@ -191,6 +191,9 @@ public final class RingArcs implements Arcs, NodeOrder {
 
     /** Returns the entry visited at a step of the walk that starts at {@code cell}. */
     int entryAt(int cell, int step) {
+        if (loserCount == 0 && !descending) {
+            return cell + step < cellCount ? cell + step : cell + step - cellCount;
+        }
         int walkCell = mirrorIfDescending(cell);
         int walkIndex = walkCell + countLosersBefore(walkCell + 1, true) + step;
         walkIndex -= walkIndex < cellCount + loserCount ? 0 : cellCount + loserCount;

@@ -19,13 +19,17 @@ final class Shortlist {
     /** The maximum number of nodes, which is twice the highest expected number. */
     static final int CAPACITY = 64;
 
+    private static final int MAX_COARSE_COST = Integer.MAX_VALUE / CAPACITY - 1;
     private static final int NONE = -1;
     private static final IntPredicate ANY = node -> true;
 
     private static final ThreadLocal<Shortlist> THREAD_LOCAL = ThreadLocal.withInitial(Shortlist::new);
 
     private final int[] nodes = new int[CAPACITY];
-    private final long[] costEstimates = new long[CAPACITY];
+    private final int[] zones = new int[CAPACITY];
+    /** For each node, its coarse cost estimate times the capacity, plus its index here. */
+    private final int[] sortKeys = new int[CAPACITY];
+
     private final int[] list = new int[Topology.MAX_REPLICAS];
     private int size;
     private long input;
@@ -36,6 +40,14 @@ final class Shortlist {
         int count = scores.activeNodes().count();
         int width = width(count, listLength);
         Shortlist shortlist = THREAD_LOCAL.get();
+        if (count <= 3 << width
+                && count <= CAPACITY) { // so many nodes would pass that testing them costs more than it saves
+            shortlist.reset(input, Long.MAX_VALUE);
+            for (int node = 0; node < count; node++) {
+                shortlist.add(scores, node);
+            }
+            return shortlist;
+        }
         shortlist.reset(input, scores.costLimit(width));
         for (int node = scores.nextCandidate(input, 0, width);
                 node < count;
@@ -74,18 +86,27 @@ final class Shortlist {
             costLimit = 0; // a search will examine all nodes
         } else {
             nodes[size] = node;
-            costEstimates[size++] = scores.costEstimate(scores.draw(input, node), node);
+            zones[size] = scores.activeNodes().zone(node);
+            long coarseCost = scores.costEstimate(scores.draw(input, node), node) >> scores.costShift();
+            sortKeys[size] = (int) Math.min(coarseCost, MAX_COARSE_COST) * CAPACITY + size;
+            size++;
         }
     }
 
     /** Returns the node that ranks first. */
     int best(RendezvousScores scores) {
-        return best(scores, ANY);
+        int winner = clearWinner(scores, 0);
+        return winner != NONE ? winner : searchAll(scores, ANY, 0, 0);
     }
 
     /** Returns the best node that passes a filter. One must exist. */
     int best(RendezvousScores scores, IntPredicate filter) {
-        return best(scores, filter, 0, 0);
+        long rejected = 0;
+        for (int i = 0; i < size; i++) {
+            rejected |= filter.test(nodes[i]) ? 0 : 1L << i;
+        }
+        int winner = clearWinner(scores, rejected);
+        return winner != NONE ? winner : searchAll(scores, filter, 0, 0);
     }
 
     /**
@@ -102,50 +123,27 @@ final class Shortlist {
         for (int round = 1, start = 0; taken < length; round++, start = taken) {
             int end = Math.min(length, start + scores.activeNodes().countZonesWithAtLeast(round));
             for (; taken < end; taken++) {
-                list[taken] = best(scores, ANY, start, taken);
+                int winner = clearWinner(scores, ineligible(scores.activeNodes(), start, taken));
+                list[taken] = winner != NONE ? winner : searchAll(scores, ANY, start, taken);
             }
         }
         return list;
     }
 
-    /** Returns the best node that is not in the list, nor in a zone of the round that began at index {@code start}. */
-    private int best(RendezvousScores scores, IntPredicate filter, int start, int taken) {
-        ActiveNodes activeNodes = scores.activeNodes();
-        int best = NONE;
-        long bestCost = 0;
-        for (int i = 0; i < size; i++) {
-            int node = nodes[i];
-            if (beats(scores, node, costEstimates[i], best, bestCost)
-                    && isEligible(activeNodes, node, start, taken)
-                    && filter.test(node)) {
-                best = node;
-                bestCost = costEstimates[i];
+    /** Returns a bit for each shortlisted node that is not {@linkplain #isEligible eligible}. */
+    private long ineligible(ActiveNodes activeNodes, int start, int taken) {
+        long bits = 0;
+        for (int chosen = 0; chosen < taken; chosen++) {
+            int[] values = chosen < start ? nodes : zones;
+            int excluded = chosen < start ? list[chosen] : activeNodes.zone(list[chosen]);
+            for (int i = 0; i < size; i++) {
+                bits |= (long) (((values[i] ^ excluded) - 1) >>> 31) << i; // equality, without a branch
             }
         }
-        if (size == activeNodes.count() || (best != NONE && bestCost + scores.maxEstimateError(best) < costLimit)) {
-            return best;
-        }
-        for (int node = 0; node < activeNodes.count(); node++) {
-            if (node != best && isEligible(activeNodes, node, start, taken)) {
-                long cost = scores.costEstimate(scores.draw(input, node), node);
-                if (beats(scores, node, cost, best, bestCost) && filter.test(node)) {
-                    best = node;
-                    bestCost = cost;
-                }
-            }
-        }
-        return best;
+        return bits;
     }
 
-    private boolean beats(RendezvousScores scores, int node, long cost, int best, long bestCost) {
-        if (best == NONE) {
-            return true;
-        }
-        return scores.areDistinguishable(cost, node, bestCost, best)
-                ? cost < bestCost
-                : scores.ranksBefore(input, node, best);
-    }
-
+    /** Returns whether a node is not in the list, nor in a zone of the round that began at index {@code start}. */
     private boolean isEligible(ActiveNodes activeNodes, int node, int start, int taken) {
         for (int i = 0; i < taken; i++) {
             if (list[i] == node || (i >= start && activeNodes.zone(list[i]) == activeNodes.zone(node))) {
@@ -153,5 +151,41 @@ final class Shortlist {
             }
         }
         return true;
+    }
+
+    /**
+     * Returns the shortlisted node with the lowest cost estimate, or {@link #NONE} unless its cost is certainly below
+     * that of all other nodes, apart from the excluded ones. The loop has no branch, because none would be predictable.
+     */
+    private int clearWinner(RendezvousScores scores, long excluded) {
+        int lowest = Integer.MAX_VALUE;
+        int second = Integer.MAX_VALUE;
+        for (int i = 0; i < size; i++) {
+            int key = sortKeys[i] | (-((int) (excluded >>> i) & 1) >>> 1);
+            second = Math.min(second, Math.max(lowest, key));
+            lowest = Math.min(lowest, key);
+        }
+        if (lowest == Integer.MAX_VALUE) {
+            return NONE;
+        }
+        int winner = nodes[lowest & (CAPACITY - 1)];
+        long maxCost = ((long) (lowest / CAPACITY + 1) << scores.costShift()) + scores.maxEstimateError(winner);
+        return maxCost < Math.min(costLimit, (long) (second / CAPACITY) << scores.costShift()) ? winner : NONE;
+    }
+
+    /** Returns the best of all nodes that pass a filter and are {@linkplain #isEligible eligible}. O(nodes). */
+    private int searchAll(RendezvousScores scores, IntPredicate filter, int start, int taken) {
+        int best = NONE;
+        long bestDraw = 0;
+        for (int node = 0; node < scores.activeNodes().count(); node++) {
+            if (isEligible(scores.activeNodes(), node, start, taken)) {
+                long draw = scores.draw(input, node);
+                if ((best == NONE || scores.compare(draw, node, bestDraw, best) < 0) && filter.test(node)) {
+                    best = node;
+                    bestDraw = draw;
+                }
+            }
+        }
+        return best;
     }
 }

@@ -55,10 +55,18 @@ final class SlotListCache {
     /** Writes the first {@code size} node indexes of a slot's list. Requires {@link #covers} to be true for that size. */
     void read(int slot, int[] result, int size) {
         result[0] = owners[slot];
-        for (int i = 1; i < size; i++) {
+        if (size > 1) {
             char[] cache = entries();
-            int entry = cache[slot * entriesPerSlot + i - 1];
-            result[i] = entry == 0 ? store(Shortlist.of(scores, slot, entriesPerSlot + 1), slot, cache)[i] : entry - 1;
+            int missing = 0; // negative if an entry is 0
+            for (int i = 1; i < size; i++) {
+                int node = cache[slot * entriesPerSlot + i - 1] - 1;
+                result[i] = node;
+                missing |= node;
+            }
+            if (missing < 0) {
+                System.arraycopy(
+                        store(Shortlist.of(scores, slot, entriesPerSlot + 1), slot, cache), 0, result, 0, size);
+            }
         }
     }
 
@@ -70,6 +78,16 @@ final class SlotListCache {
                     scores, owners.length, entriesPerSlot + 1, (shortlist, slot) -> store(shortlist, slot, cache));
             isComplete = true;
         }
+    }
+
+    /** Like {@link #complete()}, but first assigns each slot to its best node. Only for a table under construction. */
+    void completeWithOwners() {
+        char[] cache = entries();
+        SlotShortlists.forEach(scores, owners.length, entriesPerSlot + 1, (shortlist, slot) -> {
+            owners[slot] = (char) shortlist.best(scores);
+            store(shortlist, slot, cache);
+        });
+        isComplete = true;
     }
 
     /**

@@ -34,15 +34,25 @@ public final class Slots implements Arcs {
     private final int replicas;
     private final SlotListCache lists;
 
-    public Slots(
-            Space space, ActiveNodes activeNodes, RendezvousScores scores, char[] owners, int shift, int replicas) {
+    public Slots(Space space, RendezvousScores scores, char[] owners, int shift, int replicas) {
         this.space = space;
-        this.activeNodes = activeNodes;
+        this.activeNodes = scores.activeNodes();
         this.scores = scores;
         this.owners = owners;
         this.shift = shift;
         this.replicas = replicas;
         this.lists = new SlotListCache(scores, owners, replicas);
+    }
+
+    /**
+     * Assigns each slot to its highest-ranked node, and computes the cached preference lists in the same pass.
+     *
+     * @param replicas the topology's replication factor
+     */
+    public static Slots rankWithLists(Space space, RendezvousScores scores, int slots, int shift, int replicas) {
+        Slots table = new Slots(space, scores, new char[slots], shift, replicas);
+        table.lists.completeWithOwners();
+        return table;
     }
 
     /**

@@ -65,30 +65,39 @@ public record Diagnosis(
 
     /** Diagnoses two topologies, using {@link TrialKeys} if they cannot be compared exactly. */
     public static Diagnosis of(Topology left, Topology right) {
+        Placement leftPlacement = InternalPlacement.build(left);
+        Placement rightPlacement = InternalPlacement.build(right);
         List<byte[]> keys = new ArrayList<>(TrialKeys.plain().keys().subList(0, SAMPLE_KEYS));
-        TrialKeys.telling(InternalPlacement.build(left), InternalPlacement.build(right))
-                .forEach(sample -> keys.addAll(sample.keys()));
-        return of(left, right, keys);
+        TrialKeys.telling(leftPlacement, rightPlacement).forEach(sample -> keys.addAll(sample.keys()));
+        return of(leftPlacement, rightPlacement, keys);
     }
 
     /**
-     * Diagnoses two topologies. Tries a few dozen changes, each in time linear in the number of points.
+     * Diagnoses two placements. Tries a few dozen changes, each in time linear in the number of points.
      *
      * @param keys hundreds or thousands of sample keys, used if an exact comparison is impossible
      */
-    public static Diagnosis of(Topology left, Topology right, List<byte[]> keys) {
+    public static Diagnosis of(Placement leftPlacement, Placement rightPlacement, List<byte[]> keys) {
+        Topology left = leftPlacement.topology();
+        Topology right = rightPlacement.topology();
         if (left.sharding().equals(right.sharding())) {
-            return new Search(left.withSharding(null), right.withSharding(null), keys).run();
+            return new Search(
+                            InternalPlacement.of(leftPlacement).fullySharded(),
+                            InternalPlacement.of(rightPlacement).fullySharded(),
+                            keys)
+                    .run();
         }
         Function<Topology, String> describe =
                 side -> side.sharding().map(Sharding::toString).orElse("all keys");
         Topology changed = left.withSharding(right.sharding().orElse(null));
         Change change = new Change(
                 Aspect.SHARDING, "sharding", describe.apply(left), describe.apply(right), Change.Side.LEFT, changed);
-        List<Cause> causes = new TopologyComparer(keys)
-                .compare(changed, right).stream()
-                        .map(remaining -> new Trial(change, remaining).cause())
-                        .toList();
+        TopologyComparer comparer = new TopologyComparer(keys);
+        comparer.cache(leftPlacement);
+        comparer.cache(rightPlacement);
+        List<Cause> causes = comparer.compare(changed, right).stream()
+                .map(remaining -> new Trial(change, remaining).cause())
+                .toList();
         return new Diagnosis(causes, Optional.empty(), List.of(), "", "");
     }
 
@@ -167,10 +176,10 @@ public record Diagnosis(
         private Topology right;
         private final List<Cause> causes = new ArrayList<>();
 
-        Search(Topology left, Topology right, List<byte[]> keys) {
+        Search(Placement left, Placement right, List<byte[]> keys) {
             this.comparer = new TopologyComparer(keys);
-            this.left = left;
-            this.right = right;
+            this.left = left.topology();
+            this.right = right.topology();
             comparer.cache(left);
             comparer.cache(right);
         }
@@ -209,7 +218,7 @@ public record Diagnosis(
                 left = change.changed();
             } else {
                 right = change.changed();
-                comparer.cache(right);
+                comparer.cache(comparer.placement(right));
             }
         }
 

@@ -42,9 +42,9 @@ final class TopologyComparer {
         this.keys = keys;
     }
 
-    /** Builds and caches the placement of a topology that will be compared repeatedly. */
-    void cache(Topology topology) {
-        placementCache.computeIfAbsent(topology, InternalPlacement::build);
+    /** Caches a placement that will be compared repeatedly. */
+    void cache(Placement placement) {
+        placementCache.put(placement.topology(), placement);
     }
 
     /** Compares two topologies, or returns empty if either cannot be placed. */
@@ -56,9 +56,17 @@ final class TopologyComparer {
         }
     }
 
-    private Placement placement(Topology topology) {
-        Placement placement = placementCache.get(topology);
-        return placement == null ? InternalPlacement.build(topology) : placement;
+    /** Returns a cached placement, or derives one from a cached one with the same rule. */
+    Placement placement(Topology topology) {
+        Placement cached = placementCache.get(topology);
+        if (cached != null) {
+            return cached;
+        }
+        return placementCache.values().stream()
+                .filter(known -> known.topology().rule().equals(topology.rule()))
+                .findFirst()
+                .map(known -> InternalPlacement.of(known).derive(topology))
+                .orElseGet(() -> InternalPlacement.build(topology));
     }
 
     private Disagreement compare(Placement left, Placement right) {

@@ -1,6 +1,5 @@
 package dev.clockwise.topology.internal.document;
 
-import dev.clockwise.CopyMovement;
 import dev.clockwise.Method;
 import dev.clockwise.Movement;
 import dev.clockwise.Node;
@@ -11,13 +10,14 @@ import dev.clockwise.Share;
 import dev.clockwise.Topology;
 import dev.clockwise.internal.placement.Arcs;
 import dev.clockwise.internal.placement.InternalPlacement;
+import dev.clockwise.internal.placement.KeyMeasure;
 import dev.clockwise.internal.placement.Ownership;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -36,11 +36,18 @@ public final class KeyShares {
     public static Map<String, Share> storedByNode(Placement placement, int replicas) {
         Map<String, Share> stored = new HashMap<>();
         if (storedMethod(placement) == Method.EXACT) {
-            CopyMovement unchanged = Movement.between(placement, placement).copies(replicas);
-            unchanged.nodes().forEach(copies -> stored.put(copies.node().id(), copies.kept()));
+            Arcs arcs = (Arcs) Ownership.of(placement);
+            List<Share> shares = KeyMeasure.of(placement.advanced().keyHash()).storedShares(arcs, replicas);
+            for (int node = 0; node < shares.size(); node++) {
+                stored.put(arcs.nodes().get(node).id(), shares.get(node));
+            }
         } else {
-            byList(placement, replicas)
-                    .forEach((ids, keys) -> ids.forEach(id -> stored.merge(id, Share.of(keys, SAMPLE), Share::plus)));
+            Map<String, int[]> keysById = new HashMap<>();
+            forEachSampledList(
+                    placement,
+                    replicas,
+                    list -> list.forEach(node -> keysById.computeIfAbsent(node.id(), id -> new int[1])[0]++));
+            keysById.forEach((id, keys) -> stored.put(id, Share.of(keys[0], SAMPLE)));
         }
         return stored;
     }
@@ -106,12 +113,16 @@ public final class KeyShares {
     /** Returns the number of generated keys for each preference list. */
     public static Map<List<String>, Integer> byList(Placement placement, int replicas) {
         Map<List<String>, Integer> keysByList = new HashMap<>();
-        Node[] owners = new Node[replicas];
-        for (int i = 0; i < SAMPLE; i++) {
-            byte[] key = sampleKey(placement, i);
-            int copies = placement.advanced().owners(key, 0, key.length, owners);
-            keysByList.merge(Arrays.stream(owners, 0, copies).map(Node::id).toList(), 1, Integer::sum);
-        }
+        forEachSampledList(
+                placement,
+                replicas,
+                list -> keysByList.merge(list.stream().map(Node::id).toList(), 1, Integer::sum));
         return keysByList;
+    }
+
+    private static void forEachSampledList(Placement placement, int replicas, Consumer<List<Node>> action) {
+        for (int i = 0; i < SAMPLE; i++) {
+            action.accept(placement.owners(sampleKey(placement, i), replicas));
+        }
     }
 }
