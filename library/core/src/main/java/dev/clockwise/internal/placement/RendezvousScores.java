@@ -149,14 +149,14 @@ public final class RendezvousScores {
         return costOfOneShare << width;
     }
 
-    /** Returns the first node from {@code from} whose draw reaches {@link #minUpperBits}, or the node count. */
-    int nextCandidate(long input, int from, int width) {
-        for (int node = from; node < seeds.length; node++) {
-            if ((Integer.MAX_VALUE - SplitMix64.upperBits(input ^ seeds[node])) >> width <= shares[node]) {
-                return node;
-            }
+    /** Returns a bit for each of up to 64 nodes, starting at {@code first}, whose draw reaches {@link #minUpperBits}. */
+    long candidates(long input, int first, int width) {
+        long bits = 0;
+        for (int node = Math.min(first + Long.SIZE, seeds.length) - 1; node >= first; node--) {
+            // Without a branch, which would be mispredicted for each candidate.
+            bits = 2 * bits + ((minUpperBits(node, width) - 1 - SplitMix64.upperBits(input ^ seeds[node])) >>> 63);
         }
-        return seeds.length;
+        return bits;
     }
 
     /**

@@ -49,10 +49,10 @@ final class Shortlist {
             return shortlist;
         }
         shortlist.reset(input, scores.costLimit(width));
-        for (int node = scores.nextCandidate(input, 0, width);
-                node < count;
-                node = scores.nextCandidate(input, node + 1, width)) {
-            shortlist.add(scores, node);
+        for (int first = 0; first < count; first += Long.SIZE) {
+            for (long bits = scores.candidates(input, first, width); bits != 0; bits &= bits - 1) {
+                shortlist.add(scores, first + Long.numberOfTrailingZeros(bits));
+            }
         }
         return shortlist;
     }
