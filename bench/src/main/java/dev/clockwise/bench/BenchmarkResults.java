@@ -1,6 +1,5 @@
 package dev.clockwise.bench;
 
-import dev.clockwise.bench.contender.ContenderType;
 import java.io.PrintStream;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,10 +32,9 @@ final class BenchmarkResults {
      * The result over all iterations.
      *
      * @param nanos the time per operation in the best iteration
-     * @param meanNanos the mean time per operation
      * @param bytes the bytes allocated per operation
      */
-    record Result(double nanos, double meanNanos, double bytes) {}
+    record Result(double nanos, double bytes) {}
 
     /**
      * JMH run settings.
@@ -59,10 +57,8 @@ final class BenchmarkResults {
      * @param pattern a regex for the benchmark method names
      * @param parameter the JMH parameter to vary
      * @param values the values of that parameter
-     * @param contenders the implementations to run; all if none is given
      */
-    void run(String pattern, RunSettings settings, String parameter, List<Integer> values, ContenderType... contenders)
-            throws RunnerException {
+    void run(String pattern, RunSettings settings, String parameter, List<Integer> values) throws RunnerException {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include(pattern)
                 .param(parameter, values.stream().map(String::valueOf).toArray(String[]::new))
@@ -74,9 +70,7 @@ final class BenchmarkResults {
                 .timeUnit(TimeUnit.NANOSECONDS)
                 .addProfiler(GCProfiler.class)
                 .shouldFailOnError(true);
-        for (ContenderType contender : contenders) {
-            options.param("contender", contender.name());
-        }
+
         Collection<RunResult> results =
                 new Runner(options.build(), OutputFormatFactory.createFormatInstance(log, VerboseMode.NORMAL)).run();
         for (RunResult result : results) {
@@ -104,7 +98,7 @@ final class BenchmarkResults {
                 }
             }
         }
-        return new Result(nanos, run.getPrimaryResult().getScore(), bytes);
+        return new Result(nanos, bytes);
     }
 
     /**

@@ -113,9 +113,16 @@ public final class Share implements Comparable<Share> {
 
     /** Returns the nearest double. */
     public double toDouble() {
+        if (isExactAsDouble(numerator) && isExactAsDouble(denominator)) {
+            return numerator.doubleValue() / denominator.doubleValue();
+        }
         return new BigDecimal(numerator)
                 .divide(new BigDecimal(denominator), MathContext.DECIMAL128)
                 .doubleValue();
+    }
+
+    private static boolean isExactAsDouble(BigInteger number) {
+        return number.bitLength() - number.getLowestSetBit() <= 53 && number.bitLength() <= Double.MAX_EXPONENT;
     }
 
     /**

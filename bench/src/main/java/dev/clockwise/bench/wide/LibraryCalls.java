@@ -2,8 +2,6 @@ package dev.clockwise.bench.wide;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.dynatrace.hash4j.consistent.ConsistentBucketHasher;
-import com.dynatrace.hash4j.consistent.ConsistentHashing;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import dev.clockwise.Assignment;
@@ -15,6 +13,8 @@ import dev.clockwise.Partitions;
 import dev.clockwise.Placement;
 import dev.clockwise.PlacementRule;
 import dev.clockwise.Topology;
+import dev.clockwise.bench.contender.Contender;
+import dev.clockwise.bench.contender.ContenderType;
 import dev.clockwise.bench.wide.LibraryCall.Reference;
 import dev.clockwise.internal.hash.SplitMix64;
 import dev.clockwise.internal.placement.Listing;
@@ -39,11 +39,7 @@ final class LibraryCalls {
     private static final SlotsRule LARGE_TABLE = SlotsRule.ofBits(20);
     private static final Node JOINER = Node.of("joiner").withZone("zone-0");
 
-    private static final Reference HASH4J = new Reference("hash4j `jumpBackHashSplitMix64`", nodes -> {
-        ConsistentBucketHasher hasher = ConsistentHashing.jumpBackHashSplitMix64();
-        String[] ids = ids(nodes).toArray(String[]::new);
-        return key -> ids[hasher.getBucket(XXH3.hashBytesToLong(key.getBytes(UTF_8)), ids.length)];
-    });
+    private static final Reference HASH4J = peer(ContenderType.JUMP_BACK_ON_BYTES, peer -> peer::owner);
 
     private static final Reference DRAW_PER_NODE = new Reference("one draw per node", nodes -> {
         long[] seeds = new SplittableRandom(1).longs(nodes).toArray();
@@ -78,18 +74,26 @@ final class LibraryCalls {
                 10,
                 locate(nodes -> mixed(RendezvousRule.NATIVE, nodes)),
                 DRAW_PER_NODE));
+        calls.add(call("`locate(key)`, 2^20 slots", 100, locate(nodes -> equal(LARGE_TABLE, nodes)), HASH4J));
         IntFunction<Topology> slots = nodes -> equal(SlotsRule.NATIVE, nodes);
+        for (ContenderType type : List.of(ContenderType.JUMP_BACK_ON_CHARS, ContenderType.GUAVA, ContenderType.JEDIS)) {
+            calls.add(call(
+                    "`locate(key)`, slots, beside " + type.title(),
+                    100,
+                    locate(slots),
+                    peer(type, peer -> peer::owner)));
+        }
         Reference lookup = new Reference("`locate(key)`", locate(slots));
         calls.add(call(
                 "`locate(long)`, slots",
                 100,
                 onRing(slots, ring -> key -> ring.locate((long) key.hashCode())),
-                lookup));
+                peer(ContenderType.JUMP_BACK, peer -> key -> peer.owner((long) key.hashCode()))));
         calls.add(call(
                 "`locate(UUID)`, slots",
                 100,
                 onRing(slots, ring -> key -> ring.locate(new UUID(key.hashCode(), 1))),
-                lookup));
+                peer(ContenderType.JUMP_BACK, peer -> key -> peer.owner(new UUID(key.hashCode(), 1)))));
         calls.add(call("`Placement.owner`, slots", 100, onRing(slots, ring -> ring.placement()::owner), lookup));
         calls.add(call(
                 "`locateFirst`, slots",
@@ -191,6 +195,10 @@ final class LibraryCalls {
     private static IntFunction<Function<String, ?>> onRing(
             IntFunction<Topology> topology, Function<HashRing<String>, Function<String, ?>> call) {
         return nodes -> call.apply(HashRing.of(topology.apply(nodes), Node::id));
+    }
+
+    private static Reference peer(ContenderType type, Function<Contender, Function<String, ?>> call) {
+        return new Reference(type.title(), nodes -> call.apply(type.create(nodes)));
     }
 
     private static IntFunction<Function<String, ?>> locate(IntFunction<Topology> topology) {

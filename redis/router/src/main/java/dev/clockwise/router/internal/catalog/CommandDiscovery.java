@@ -196,7 +196,7 @@ public final class CommandDiscovery implements TableWatcher {
     }
 
     private void updateOldestVersion() {
-        version = versions.values().stream().min(BY_VERSION).orElse(version);
+        version = versions.values().stream().distinct().min(BY_VERSION).orElse(version);
     }
 
     private void retry(Node node, int attempt) {
