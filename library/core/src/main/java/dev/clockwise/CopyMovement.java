@@ -12,7 +12,7 @@ import java.util.function.Function;
  * @param copies the number of copies per key after the change
  * @param nodes every node that stores copies before or after the change, in id order
  * @param arcs the arcs whose preference list changes, in position order; an arc that wraps around the end of the space
- *     is split in two
+ *     is split in two. The list refers to both placements, and creates each element on demand
  */
 public record CopyMovement(int copies, List<NodeCopies> nodes, List<CopyArc> arcs) {
 

@@ -2,16 +2,15 @@ package dev.clockwise;
 
 import dev.clockwise.hash.PositionHash;
 import dev.clockwise.internal.placement.Ownership;
-import java.util.AbstractList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.RandomAccess;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,7 +154,6 @@ final class RingSnapshot<T> {
     }
 
     /** Returns the value for the key in the first {@code length} bytes of an array. */
-    @SuppressWarnings("unchecked") // the array contains only values of type T
     T owner(byte[] key, int length) {
         if (ownership == null) {
             return valueOf(placement.advanced().owner(key, 0, length));
@@ -164,7 +162,7 @@ final class RingSnapshot<T> {
         if (index >= activeValues.length) {
             throw noOwner();
         }
-        return (T) activeValues[index];
+        return valueAt(index);
     }
 
     List<T> locate(byte[] key, int count) {
@@ -179,7 +177,18 @@ final class RingSnapshot<T> {
         }
         int[] indexes = new int[Math.min(count, activeValues.length)];
         ownership.writeOwnerNumbersAt(keyHash.positionAsLong(key, 0, key.length), indexes, indexes.length);
-        return new SelectedValues<>(activeValues, indexes);
+        // The usual counts need no intermediate array.
+        return switch (indexes.length) {
+            case 1 -> List.of(valueAt(indexes[0]));
+            case 2 -> List.of(valueAt(indexes[0]), valueAt(indexes[1]));
+            case 3 -> List.of(valueAt(indexes[0]), valueAt(indexes[1]), valueAt(indexes[2]));
+            default -> IntStream.of(indexes).mapToObj(this::valueAt).toList();
+        };
+    }
+
+    @SuppressWarnings("unchecked") // the array contains only values of type T
+    private T valueAt(int index) {
+        return (T) activeValues[index];
     }
 
     Optional<T> locateFirst(byte[] key, Predicate<? super T> isHealthy) {
@@ -210,27 +219,5 @@ final class RingSnapshot<T> {
                 members.isEmpty()
                         ? "the ring is empty: put a member before locating a key"
                         : "all members of the ring have weight 0: give one a positive weight before locating a key");
-    }
-
-    /** An unmodifiable view of some of the values, which is cheaper to create than a copy. */
-    private static final class SelectedValues<T> extends AbstractList<T> implements RandomAccess {
-        private final Object[] values;
-        private final int[] indexes;
-
-        SelectedValues(Object[] values, int[] indexes) {
-            this.values = values;
-            this.indexes = indexes;
-        }
-
-        @Override
-        @SuppressWarnings("unchecked") // the array contains only values of type T
-        public T get(int index) {
-            return (T) values[indexes[index]];
-        }
-
-        @Override
-        public int size() {
-            return indexes.length;
-        }
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 record Candidate(String name, PlacementRule rule, boolean isCurrent, String drawback) {
 
     /**
-     * Maximum number of (slot, node) scores to compute when building a slot table, which is about one second of work.
+     * Maximum number of (slot, node) scores to compute when building a slot table, which is less than a second of work.
      */
     private static final long MAX_BUILD_SCORES = 1L << 28;
 

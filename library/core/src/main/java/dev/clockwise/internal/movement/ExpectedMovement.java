@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Computes the statistically expected flows between two placements whose movement cannot be computed exactly. */
 public final class ExpectedMovement {
@@ -60,18 +59,21 @@ public final class ExpectedMovement {
 
     /** Returns the share of keys that change owner. Independent placements take O(nodes) instead of O(node pairs). */
     public static Share movedShare(Placement before, Placement after) {
-        Map<String, Share> sharesAfter = new HashMap<>();
-        ownerShares(after).forEach((node, share) -> sharesAfter.put(node.id(), share));
-        Stream<Share> moved = relatedFlows(before, after)
+        return relatedFlows(before, after)
                 .map(flows -> flows.stream()
                         .filter(flow -> !flow.from().id().equals(flow.to().id()))
-                        .map(Flow::share))
-                .orElseGet(() -> ownerShares(before).entrySet().stream()
-                        .map(old -> old.getValue()
-                                .times(Share.of(1, 1)
-                                        .minusOrZero(sharesAfter.getOrDefault(
-                                                old.getKey().id(), Share.ZERO)))));
-        return moved.reduce(Share.ZERO, Share::plus);
+                        .map(Flow::share)
+                        .reduce(Share.ZERO, Share::plus))
+                .orElseGet(() -> Share.of(1, 1).minusOrZero(independentlyKeptShare(before, after)));
+    }
+
+    private static Share independentlyKeptShare(Placement before, Placement after) {
+        Map<String, Share> sharesAfter = new HashMap<>();
+        ownerShares(after).forEach((node, share) -> sharesAfter.put(node.id(), share));
+        return ownerShares(before).entrySet().stream()
+                .map(old -> old.getValue()
+                        .times(sharesAfter.getOrDefault(old.getKey().id(), Share.ZERO)))
+                .reduce(Share.ZERO, Share::plus);
     }
 
     /** Returns the flows if a key's new owner depends on its old one, or empty if the owners are independent. */

@@ -17,10 +17,10 @@ import java.math.BigInteger;
  * ({@link Log2}), so the ranking is identical on every machine. Adding or removing a node never changes the relative
  * order of the others.
  *
- * <p>Finding the best node is O(nodes), but only the few nodes on a {@link Shortlist} need a logarithm. Each node uses 28 bytes.
- * Immutable and thread-safe. See Thaler and
- * Ravishankar, "Using name-based mappings to increase hit rates", IEEE/ACM ToN 1998, DOI 10.1109/90.663936; and for
- * weights, Schindelhauer and Schomaker, "Weighted distributed hash tables", SPAA 2005, DOI 10.1145/1073970.1074008.
+ * <p>Finding the best node is O(nodes), but only the few nodes on a {@link Shortlist} need a logarithm. Each node uses 28
+ * bytes. Immutable and thread-safe. See Thaler and Ravishankar, "Using name-based mappings to increase hit rates",
+ * IEEE/ACM ToN 1998, DOI 10.1109/90.663936; and for weights, Schindelhauer and Schomaker, "Weighted distributed hash
+ * tables", SPAA 2005, DOI 10.1145/1073970.1074008.
  */
 public final class RendezvousScores {
 

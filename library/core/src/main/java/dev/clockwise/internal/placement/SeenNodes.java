@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Thread-local scratch space that records the nodes and zones visited while building a preference list, so that lookups
- * do not allocate. It must be cleared after each use. Not thread-safe.
+ * do not allocate. It must be cleared after each use. It also lends an array for the list itself. Not thread-safe.
  */
 final class SeenNodes {
 

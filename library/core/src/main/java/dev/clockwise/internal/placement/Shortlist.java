@@ -40,8 +40,8 @@ final class Shortlist {
         int count = scores.activeNodes().count();
         int width = width(count, listLength);
         Shortlist shortlist = THREAD_LOCAL.get();
-        if (count <= 3 << width
-                && count <= CAPACITY) { // so many nodes would pass that testing them costs more than it saves
+        // If a third of the nodes would pass, testing them costs more than it saves.
+        if (count <= Math.min(3 << width, CAPACITY)) {
             shortlist.reset(input, Long.MAX_VALUE);
             for (int node = 0; node < count; node++) {
                 shortlist.add(scores, node);
@@ -161,7 +161,8 @@ final class Shortlist {
         int lowest = Integer.MAX_VALUE;
         int second = Integer.MAX_VALUE;
         for (int i = 0; i < size; i++) {
-            int key = sortKeys[i] | (-((int) (excluded >>> i) & 1) >>> 1);
+            int isExcluded = (int) (excluded >>> i) & 1;
+            int key = sortKeys[i] | (-isExcluded & Integer.MAX_VALUE); // an excluded node gets the highest key
             second = Math.min(second, Math.max(lowest, key));
             lowest = Math.min(lowest, key);
         }
@@ -169,6 +170,8 @@ final class Shortlist {
             return NONE;
         }
         int winner = nodes[lowest & (CAPACITY - 1)];
+        // Coarse costs are rounded down, so the winner's is rounded up here, and the runner-up's is a bound for all
+        // others.
         long maxCost = ((long) (lowest / CAPACITY + 1) << scores.costShift()) + scores.maxEstimateError(winner);
         return maxCost < Math.min(costLimit, (long) (second / CAPACITY) << scores.costShift()) ? winner : NONE;
     }

@@ -95,14 +95,14 @@ final class SlotListCache {
      * owner and no node of its list has changed, only added nodes can enter that list.
      */
     void completeFrom(SlotListCache before) {
+        if (isComplete) {
+            return;
+        }
         NodeDelta delta = new NodeDelta(
                 before.scores.activeNodes().active(),
                 scores.activeNodes().active(),
                 (old, node) -> NodeDelta.haveSameWeight(old, node) && Objects.equals(old.zone(), node.zone()));
-        if (isComplete
-                || !delta.isSmall()
-                || before.owners.length != owners.length
-                || before.entriesPerSlot != entriesPerSlot) {
+        if (!delta.isSmall() || before.owners.length != owners.length || before.entriesPerSlot != entriesPerSlot) {
             complete();
             return;
         }
