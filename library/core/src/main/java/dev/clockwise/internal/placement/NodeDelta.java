@@ -55,7 +55,7 @@ final class NodeDelta {
 
     /** Returns whether updating a table is faster than computing it anew, which spends less time on each node. */
     boolean isSmall() {
-        long kept = nodeCount - added.length;
+        int kept = nodeCount - added.length;
         return added.length <= Math.min(4 + nodeCount / 16, Shortlist.CAPACITY / 2) && 2 * kept >= newIndexes.length;
     }
 }

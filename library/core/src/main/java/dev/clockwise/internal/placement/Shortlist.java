@@ -21,7 +21,6 @@ final class Shortlist {
 
     private static final int MAX_COARSE_COST = Integer.MAX_VALUE / CAPACITY - 1;
     private static final int NONE = -1;
-    private static final IntPredicate ANY = node -> true;
 
     private static final ThreadLocal<Shortlist> THREAD_LOCAL = ThreadLocal.withInitial(Shortlist::new);
 
@@ -96,7 +95,7 @@ final class Shortlist {
     /** Returns the node that ranks first. */
     int best(RendezvousScores scores) {
         int winner = clearWinner(scores, 0);
-        return winner != NONE ? winner : searchAll(scores, ANY, 0, 0);
+        return winner != NONE ? winner : searchAll(scores, node -> true, 0, 0);
     }
 
     /** Returns the best node that passes a filter. One must exist. */
@@ -124,7 +123,7 @@ final class Shortlist {
             int end = Math.min(length, start + scores.activeNodes().countZonesWithAtLeast(round));
             for (; taken < end; taken++) {
                 int winner = clearWinner(scores, ineligible(scores.activeNodes(), start, taken));
-                list[taken] = winner != NONE ? winner : searchAll(scores, ANY, start, taken);
+                list[taken] = winner != NONE ? winner : searchAll(scores, node -> true, start, taken);
             }
         }
         return list;

@@ -69,22 +69,28 @@ final class ReplicaComparator {
      * lack them, which avoids duplicates.
      */
     void add(Server server, List<byte[]> keys) {
-        Map<List<Server>, List<byte[]>> byEarlierServers = new HashMap<>();
-        for (byte[] key : keys) {
-            List<Server> servers = inSyncServers.apply(key);
-            if (servers.size() > 1 && servers.contains(server) && !suspects.containsKey(new Value.Text(key))) {
-                byEarlierServers
-                        .computeIfAbsent(servers.subList(0, servers.indexOf(server)), unused -> new ArrayList<>())
+        List<byte[]> remaining = keys.stream()
+                .filter(key -> {
+                    List<Server> servers = inSyncServers.apply(key);
+                    return servers.size() > 1 && servers.contains(server) && !suspects.containsKey(new Value.Text(key));
+                })
+                .toList();
+        Set<Value.Text> toCompare = new LinkedHashSet<>();
+        // Asking about one rank at a time takes one request per server, rather than one per combination of servers.
+        for (int rank = 0; !remaining.isEmpty(); rank++) {
+            Map<Server, List<byte[]>> byServer = new HashMap<>();
+            for (byte[] key : remaining) {
+                byServer.computeIfAbsent(inSyncServers.apply(key).get(rank), unused -> new ArrayList<>())
                         .add(key);
             }
+            Objects.requireNonNullElse(byServer.remove(server), List.<byte[]>of())
+                    .forEach(key -> toCompare.add(new Value.Text(key)));
+            byServer.forEach((earlier, group) -> earlier.runIfAvailable(() -> removeExisting(earlier, group)));
+            remaining = byServer.entrySet().stream()
+                    .filter(group -> group.getKey().problem == null)
+                    .flatMap(group -> group.getValue().stream())
+                    .toList();
         }
-        Set<Value.Text> toCompare = new LinkedHashSet<>();
-        byEarlierServers.forEach((earlier, group) -> {
-            earlier.forEach(other -> other.runIfAvailable(() -> removeExisting(other, group)));
-            if (earlier.stream().allMatch(other -> other.problem == null)) {
-                group.forEach(key -> toCompare.add(new Value.Text(key)));
-            }
-        });
         compared += toCompare.size();
         findMismatchesByElements(
                 findMismatches(toCompare, ValueDigest::readByDump).keySet(), this::addSuspect);
