@@ -11,7 +11,6 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntFunction;
-import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -99,36 +98,35 @@ final class PeriodicMovement {
 
     private long[] countPositions(BigInteger end, int groups, IntBinaryOperator groupOf) {
         long[] counts = new long[groups];
-        IntSupplier ownersBefore = ownersInOrder(before);
-        IntSupplier ownersAfter = ownersInOrder(after);
+        OwnerCursor ownersBefore = new OwnerCursor(before);
+        OwnerCursor ownersAfter = new OwnerCursor(after);
         for (int remaining = end.intValueExact(); remaining > 0; remaining--) {
-            counts[groupOf.applyAsInt(ownersBefore.getAsInt(), ownersAfter.getAsInt())]++;
+            counts[groupOf.applyAsInt(ownersBefore.next(), ownersAfter.next())]++;
         }
         return counts;
     }
 
-    /** Returns the owner indexes of the positions from 0 upward. Residues are visited in order instead of searched. */
-    private static IntSupplier ownersInOrder(Partition partition) {
-        if (!(partition instanceof Residues residues)) {
-            return IntStream.iterate(0, position -> position + 1)
-                    .map(position -> partition.ownerNumber(partition.cellAt(position)))
-                    .iterator()::nextInt;
-        }
-        return new IntSupplier() {
-            private int cell = -1;
-            private int owner;
-            private long remainingInCell;
+    /** Yields the owner indexes of the positions from 0 upward. It visits residues in order, instead of searching. */
+    private static final class OwnerCursor {
+        private final Partition partition;
+        private int position;
+        private int cell = -1;
+        private long remainingInCell;
 
-            @Override
-            public int getAsInt() {
-                while (remainingInCell == 0) {
-                    cell = cell + 1 == partition.cells() ? 0 : cell + 1;
-                    owner = partition.ownerNumber(cell);
-                    remainingInCell = residues.first(cell + 1) - residues.first(cell);
-                }
-                remainingInCell--;
-                return owner;
+        OwnerCursor(Partition partition) {
+            this.partition = partition;
+        }
+
+        int next() {
+            if (!(partition instanceof Residues residues)) {
+                return partition.ownerNumber(partition.cellAt(position++));
             }
-        };
+            while (remainingInCell == 0) {
+                cell = cell + 1 == residues.cells() ? 0 : cell + 1;
+                remainingInCell = residues.first(cell + 1) - residues.first(cell);
+            }
+            remainingInCell--;
+            return residues.ownerNumber(cell);
+        }
     }
 }
