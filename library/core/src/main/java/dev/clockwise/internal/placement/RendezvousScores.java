@@ -209,7 +209,7 @@ public final class RendezvousScores {
     private int compareCosts(long draw, int node, long otherDraw, int other) {
         long estimate = costEstimate(draw, node);
         long otherEstimate = costEstimate(otherDraw, other);
-        return Math.abs(estimate - otherEstimate) > maxEstimateError(node) + maxEstimateError(other)
+        return estimate + maxEstimateError(node) < otherEstimate || otherEstimate + maxEstimateError(other) < estimate
                 ? Long.compare(estimate, otherEstimate)
                 : compareProducts(log(draw), weights[other], log(otherDraw), weights[node]);
     }
