@@ -53,7 +53,7 @@ public final class MemoryBudget {
     /** Accounts selected for spooling or eviction, which happens on their own event loops. */
     private final Set<Account> pendingEvictions = ConcurrentHashMap.newKeySet();
 
-    /** Creates a budget of three eighths of the given heap size. The rest is left for copies and pooled buffers. */
+    /** Creates a budget of three eighths of the given heap size. The rest is left for copies and allocator overhead. */
     public MemoryBudget(long heapBytes) {
         heapEighth = heapBytes / 8;
         totalLimit = 3 * heapEighth;

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** Accumulates incrementally received bytes while limiting the buffer memory that they retain. Thread-safe. */
+/** Accumulates incrementally received bytes while limiting the buffer memory that they retain. Stateless. */
 public final class ReadBuffers {
 
     /** The maximum size of one socket read. */
@@ -32,7 +32,7 @@ public final class ReadBuffers {
         return size > MAX_READ_BYTES ? size + MAX_READ_BYTES : size;
     }
 
-    /** Returns the number of bytes that {@link #join} will allocate. A reused buffer may be up to a quarter larger. */
+    /** Returns the number of bytes that {@link #join} will allocate. */
     public static int allocationSize(ByteBuf unread, ByteBuf arrived, int targetCapacity) {
         int unreadBytes = unread.readableBytes();
         int arrivedBytes = arrived.readableBytes();
@@ -102,7 +102,7 @@ public final class ReadBuffers {
         int newCapacity = allocationSize(unread, arrived, targetCapacity);
         ByteBuf joined = unread;
         if (newCapacity > 0) {
-            joined = LargeBufferPool.PROCESS.allocate(allocator, newCapacity);
+            joined = allocator.ioBuffer(newCapacity);
             joined.writeBytes(unread);
             unread.release();
         }
