@@ -215,6 +215,7 @@ public final class GatedNetwork implements Environment, AutoCloseable {
     @Override
     public void close() throws IOException {
         breakConnections(false);
+        memory.largeBuffers().clear();
         assertThat(spool.usedBytes())
                 .as("spooled bytes that were never released")
                 .isZero();

@@ -112,7 +112,7 @@ public final class ClientSession {
         this.meter = meter;
         this.id = id;
         this.sink = sink;
-        this.requests = new RequestBuffer(loginRequired, limits, this::reserveOrEvict);
+        this.requests = new RequestBuffer(loginRequired, limits, loop.memory().largeBuffers(), this::reserveOrEvict);
         this.memory = new ClientMemory(this);
         this.replies = new ReplyQueue(sink, memory.queued());
         this.stallDetector = new StallDetector(loop, sink, this::onStallPoll);

@@ -1,12 +1,12 @@
 package dev.clockwise.router.internal.client;
 
+import dev.clockwise.router.internal.io.LargeBufferPool;
 import dev.clockwise.wire.internal.Limits;
 import dev.clockwise.wire.internal.ProtocolException;
 import dev.clockwise.wire.internal.resp.ReadBuffers;
 import dev.clockwise.wire.internal.resp.Request;
 import dev.clockwise.wire.internal.resp.RequestReader;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
@@ -35,13 +35,15 @@ public final class RequestBuffer {
     private final ArrayDeque<ByteBuf> queued = new ArrayDeque<>(1);
 
     private long queuedBytes;
+    private final LargeBufferPool pool;
     private final LongPredicate reserveMemory;
 
     /**
      * Creates a buffer. {@code reserveMemory} is called before the buffer grows. If it cannot reserve the memory, it
      * must close this buffer and return false.
      */
-    RequestBuffer(boolean loginRequired, Limits limits, LongPredicate reserveMemory) {
+    RequestBuffer(boolean loginRequired, Limits limits, LargeBufferPool pool, LongPredicate reserveMemory) {
+        this.pool = pool;
         this.reserveMemory = reserveMemory;
         this.loginRequired = loginRequired;
         this.limits = limits;
@@ -96,7 +98,7 @@ public final class RequestBuffer {
                 return null;
             }
             queuedBytes -= queued.getFirst().capacity();
-            unread = ReadBuffers.join(ByteBufAllocator.DEFAULT, unread, queued.removeFirst(), targetCapacity);
+            unread = ReadBuffers.join(pool::allocate, unread, queued.removeFirst(), targetCapacity);
             request = reader.read(unread);
         }
         if (request != null) {

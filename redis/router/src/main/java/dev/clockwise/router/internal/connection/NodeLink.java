@@ -210,7 +210,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         if (growth > 0 && !tryReserve(unread.capacity() + growth) && !trySpoolReply()) {
             discardForLackOfRoom();
         }
-        unread = ReadBuffers.join(context.alloc(), unread, arrived, targetCapacity());
+        unread = ReadBuffers.join(memory.largeBuffers()::allocate, unread, arrived, targetCapacity());
         try {
             for (ByteBuf frame = replyGuard.readReply(unread); frame != null; frame = replyGuard.readReply(unread)) {
                 onFrame(frame);

@@ -25,8 +25,8 @@ public final class MemoryBudget {
     public static final MemoryBudget PROCESS =
             new MemoryBudget((((Runtime.getRuntime().maxMemory() - 1) >> 21) + 1) << 21);
 
-    /** No limit, for an embedded router whose only client is the application itself. */
-    public static final MemoryBudget UNBOUNDED = new MemoryBudget(Long.MAX_VALUE);
+    /** No limit and no pool, for an embedded router whose only client is the application itself. */
+    public static final MemoryBudget UNBOUNDED = new MemoryBudget(Long.MAX_VALUE, 0);
 
     /** Usage is rounded down to this granularity, so that small commands touch no shared state. */
     public static final int GRANULARITY_BYTES = 4 << 10;
@@ -34,6 +34,9 @@ public final class MemoryBudget {
     /** The allowance for everything in a request other than its largest value. */
     private static final int FRAMING_BYTES = 64 << 10;
 
+    private static final int MAX_POOLED_BYTES = 32 << 20;
+
+    private final LargeBufferPool largeBuffers;
     private final long heapEighth;
     private final long totalLimit;
 
@@ -53,11 +56,21 @@ public final class MemoryBudget {
     /** Accounts selected for spooling or eviction, which happens on their own event loops. */
     private final Set<Account> pendingEvictions = ConcurrentHashMap.newKeySet();
 
-    /** Creates a budget of three eighths of the given heap size. The rest is left for copies and allocator overhead. */
+    /** Creates a budget of three eighths of the given heap size. The rest is left for copies and pooled buffers. */
     public MemoryBudget(long heapBytes) {
+        this(heapBytes, Math.min(MAX_POOLED_BYTES, heapBytes / 16));
+    }
+
+    private MemoryBudget(long heapBytes, long pooledBytes) {
+        largeBuffers = new LargeBufferPool(pooledBytes);
         heapEighth = heapBytes / 8;
         totalLimit = 3 * heapEighth;
         accountLimit = totalLimit / 4 * 3;
+    }
+
+    /** Returns the pool for assembling frames. Whoever stops the event loops that use it must clear it. */
+    public LargeBufferPool largeBuffers() {
+        return largeBuffers;
     }
 
     /** Returns the limit for all accounts together, in bytes. */

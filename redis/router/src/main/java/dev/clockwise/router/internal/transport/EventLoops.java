@@ -223,5 +223,6 @@ public final class EventLoops implements ResolvingEnvironment, AutoCloseable {
         });
         Future<?> unused = group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly();
+        memory.largeBuffers().clear();
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledHeapByteBuf;
+import java.util.function.IntFunction;
 
 /** Accumulates incrementally received bytes while limiting the buffer memory that they retain. Stateless. */
 public final class ReadBuffers {
@@ -32,7 +33,7 @@ public final class ReadBuffers {
         return size > MAX_READ_BYTES ? size + MAX_READ_BYTES : size;
     }
 
-    /** Returns the number of bytes that {@link #join} will allocate. */
+    /** Returns the number of bytes that {@link #join} will request from its allocator. */
     public static int allocationSize(ByteBuf unread, ByteBuf arrived, int targetCapacity) {
         int unreadBytes = unread.readableBytes();
         int arrivedBytes = arrived.readableBytes();
@@ -91,9 +92,10 @@ public final class ReadBuffers {
      * Appends newly arrived bytes to the unread bytes. Takes ownership of both buffers and returns one that the caller
      * owns. Existing slices of {@code unread} are unaffected.
      *
+     * @param allocator returns an empty buffer with at least the given capacity
      * @param targetCapacity the capacity of a new buffer, if one is needed
      */
-    public static ByteBuf join(ByteBufAllocator allocator, ByteBuf unread, ByteBuf arrived, int targetCapacity) {
+    public static ByteBuf join(IntFunction<ByteBuf> allocator, ByteBuf unread, ByteBuf arrived, int targetCapacity) {
         int unreadBytes = unread.readableBytes();
         if (unreadBytes == 0) {
             unread.release();
@@ -102,7 +104,7 @@ public final class ReadBuffers {
         int newCapacity = allocationSize(unread, arrived, targetCapacity);
         ByteBuf joined = unread;
         if (newCapacity > 0) {
-            joined = allocator.ioBuffer(newCapacity);
+            joined = allocator.apply(newCapacity);
             joined.writeBytes(unread);
             unread.release();
         }

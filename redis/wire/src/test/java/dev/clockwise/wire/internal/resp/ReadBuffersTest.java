@@ -15,7 +15,7 @@ class ReadBuffersTest {
 
     private static ByteBuf join(ByteBuf unread, int count, int maxBytes) {
         return ReadBuffers.join(
-                ByteBufAllocator.DEFAULT,
+                ByteBufAllocator.DEFAULT::ioBuffer,
                 unread,
                 bytes(count),
                 ReadBuffers.targetCapacity(unread, 2L * unread.readableBytes(), maxBytes));
