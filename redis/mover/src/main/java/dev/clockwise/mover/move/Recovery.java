@@ -118,9 +118,7 @@ final class Recovery {
         boolean resynced = replicationState.outages().isEmpty()
                 && replicationState.notInSync().stream().allMatch(member -> member.state() == Member.State.PROMOTING);
         job.waiter().setPeriodicTask(servers::keepAlive);
-        RecoveryScan scan = new RecoveryScan(job.waiter(), servers, joining);
-        Map<String, RecoveryLoss.StoredKeys> stored = new TreeMap<>();
-        joining.holders().forEach(holder -> stored.put(holder.node().id(), scan.count(holder)));
+        Map<String, RecoveryLoss.StoredKeys> stored = new RecoveryScan(job.waiter(), servers, joining).count();
         return new Plan(current, joining, resynced, estimateLoss(joining, stored));
     }
 

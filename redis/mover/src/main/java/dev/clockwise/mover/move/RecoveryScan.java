@@ -10,19 +10,35 @@ import dev.clockwise.router.internal.route.ReplicaSet;
 import dev.clockwise.wire.internal.reply.RespConversions;
 import dev.clockwise.wire.internal.reply.ScanCursor;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Counts the keys of a server, and those among them that a recovery would lose. Writes nothing. */
+/** Counts the keys of each server, and those among them that a recovery would lose. Writes nothing. */
 record RecoveryScan(MoveWaiter waiter, MoveConnections servers, Membership joining) {
     private static final int PAGE_KEYS = 1_000;
 
     /** The copies of a key do not expire at the same instant, so one with less time left is not counted as lost. */
     private static final long MIN_TTL_MILLIS = 2_000;
 
-    RecoveryLoss.StoredKeys count(Holder holder) {
+    /** Returns the counts by node id. Scans one server at a time, so that only one page of keys is in memory. */
+    Map<String, RecoveryLoss.StoredKeys> count() {
+        List<Holder> holders = List.copyOf(joining.holders());
+        Map<Holder, Long> onlyCopies = new HashMap<>();
+        holders.forEach(holder -> onlyCopies.put(holder, countOnlyCopies(holder)));
+        Iterator<RecoveryLoss.StoredKeys> counts = waiter.awaitAll(
+                        holders, holder -> countAll(holder, onlyCopies.getOrDefault(holder, 0L)))
+                .iterator();
+        Map<String, RecoveryLoss.StoredKeys> byNode = new TreeMap<>();
+        holders.forEach(holder -> byNode.put(holder.node().id(), counts.next()));
+        return byNode;
+    }
+
+    private long countOnlyCopies(Holder holder) {
         AsyncNodeClient server = servers.connectionTo(holder.node());
         long onlyCopies = 0;
         for (ScanCursor scan = ScanCursor.ofKeys(); joining.mayLackCopies() && scan.hasNext(); ) {
@@ -32,11 +48,17 @@ record RecoveryScan(MoveWaiter waiter, MoveConnections servers, Membership joini
                             .toList();
             onlyCopies += Collections.frequency(waiter.awaitAll(keys, key -> wouldBeLost(holder, key)), true);
         }
-        Map<Integer, Long> byDatabase = waiter.await(server.info("keyspace")).keysByDatabase();
-        long all = byDatabase.values().stream().mapToLong(Long::longValue).sum();
-        long reserved = numberOf(waiter.await(server.execute("EXISTS", ReservedKeys.ALL)));
-        return new RecoveryLoss.StoredKeys(
-                Math.max(0, all - reserved), all - byDatabase.getOrDefault(0, 0L), onlyCopies);
+        return onlyCopies;
+    }
+
+    private CompletableFuture<RecoveryLoss.StoredKeys> countAll(Holder holder, long onlyCopies) {
+        AsyncNodeClient server = servers.connectionTo(holder.node());
+        return server.info("keyspace").thenCombine(server.execute("EXISTS", ReservedKeys.ALL), (keyspace, reserved) -> {
+            Map<Integer, Long> byDatabase = keyspace.keysByDatabase();
+            long all = byDatabase.values().stream().mapToLong(Long::longValue).sum();
+            return new RecoveryLoss.StoredKeys(
+                    Math.max(0, all - numberOf(reserved)), all - byDatabase.getOrDefault(0, 0L), onlyCopies);
+        });
     }
 
     private CompletableFuture<Boolean> wouldBeLost(Holder holder, byte[] key) {

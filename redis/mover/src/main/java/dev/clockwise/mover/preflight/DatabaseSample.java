@@ -1,6 +1,5 @@
 package dev.clockwise.mover.preflight;
 
-import dev.clockwise.Node;
 import dev.clockwise.inspect.client.BlockingNodeClient;
 import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.mover.server.Participants;
@@ -185,17 +184,23 @@ final class DatabaseSample {
         return Math.round(extrapolate(conflicting) * meanSmallKeyBytes);
     }
 
-    long keysTo(Node target) {
+    /** Returns the servers that gain any of the sampled keys. */
+    Set<String> targetServers() {
+        return groups.stream()
+                .flatMap(group -> group.countByTarget.keySet().stream())
+                .collect(Collectors.toSet());
+    }
+
+    long keysTo(String target) {
         return extrapolate(groups.stream().mapToLong(countTo(target)).sum());
     }
 
-    long bytesTo(Node target) {
-        String targetServer = MovingKeys.server(target);
-        return estimateBytes(groups, countTo(target), key -> targets(key).contains(targetServer));
+    long bytesTo(String target) {
+        return estimateBytes(groups, countTo(target), key -> targets(key).contains(target));
     }
 
-    private static ToLongFunction<KeyGroup> countTo(Node target) {
-        return group -> group.countByTarget.getOrDefault(MovingKeys.server(target), 0L);
+    private static ToLongFunction<KeyGroup> countTo(String target) {
+        return group -> group.countByTarget.getOrDefault(target, 0L);
     }
 
     /** Returns the number of this server's keys that are unsharded after the move. */

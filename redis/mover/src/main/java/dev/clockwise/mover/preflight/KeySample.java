@@ -1,6 +1,5 @@
 package dev.clockwise.mover.preflight;
 
-import dev.clockwise.Node;
 import dev.clockwise.mover.value.BigKey;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -48,14 +47,6 @@ record KeySample(List<DatabaseSample> databases) {
 
     long conflictingBytes() {
         return sum(DatabaseSample::conflictingBytes);
-    }
-
-    long keysTo(Node target) {
-        return sum(database -> database.keysTo(target));
-    }
-
-    long bytesTo(Node target) {
-        return sum(database -> database.bytesTo(target));
     }
 
     long unshardedKeys() {

@@ -230,14 +230,7 @@ public record Preflight(
         long unshardedKeys =
                 samples.stream().mapToLong(KeySample::unshardedKeys).sum();
         List<Gain> gains = targets.stream()
-                .map(node -> new Gain(
-                        node,
-                        samples.stream()
-                                .mapToLong(sample -> sample.keysTo(node))
-                                .sum(),
-                        samples.stream()
-                                .mapToLong(sample -> sample.bytesTo(node))
-                                .sum()))
+                .map(new IncomingKeys(sources)::to)
                 .filter(gain -> gain.keys() > 0)
                 .toList();
         return new Preflight(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,10 @@ final class ServerChecks {
     private final Revision current;
     private final MovingKeys moving;
     private final List<ServerFacts> sources;
+
+    /** The first source of each {@linkplain #configurationOf configuration}. Every target is compared with these. */
+    private final List<ServerFacts> distinctSources;
+
     private final List<ServerFacts> targets;
     private final Predicate<Node> wasInFleet;
     private final Map<String, StrayKeys> conflictsByServer = new HashMap<>();
@@ -53,10 +59,25 @@ final class ServerChecks {
         this.current = current;
         this.moving = moving;
         this.sources = sources;
+        Map<List<Object>, ServerFacts> byConfiguration = new LinkedHashMap<>();
+        sources.forEach(source -> byConfiguration.putIfAbsent(configurationOf(source), source));
+        this.distinctSources = List.copyOf(byConfiguration.values());
         this.targets = targets;
         this.wasInFleet = wasInFleet;
         this.dataLossRisk = dataLossRisk;
         conflicts.forEach((node, keys) -> conflictsByServer.put(MovingKeys.server(node), keys));
+    }
+
+    /** Returns everything about a source that {@link #checkVersions} and {@link #checkSettings} compare. */
+    private static List<Object> configurationOf(ServerFacts source) {
+        return List.of(
+                source.versionNumber(),
+                source.number("valkey_version"),
+                source.settings().values(),
+                source.settings().modules(),
+                Objects.equals(source.persistenceEnabled(), true),
+                source.number("connected_slaves"),
+                source.number("number_of_libraries"));
     }
 
     List<PreflightFinding> run() {
@@ -77,11 +98,12 @@ final class ServerChecks {
             if (moving.isReplicated()) {
                 findings.addAll(ReplicaChecks.checkServers(moving, all, targets));
             }
+            IncomingKeys incoming = new IncomingKeys(sources);
             for (ServerFacts target : targets) {
                 if (!moving.isReplicated()) {
                     checkVersions(target);
                 }
-                checkMemory(target);
+                checkMemory(target, incoming.to(target.node()).bytes());
                 checkSettings(target);
                 target.aofReplay().ifPresent(findings::add);
                 if (!target.inTargetCluster()) {
@@ -142,19 +164,23 @@ final class ServerChecks {
     private void checkRouters(List<ServerFacts> all) {
         Set<String> sourceRouters = new TreeSet<>();
         sources.forEach(source -> source.routers().forEach(router -> sourceRouters.add(router.name())));
+        Set<String> activeServers = current.topology().nodes().stream()
+                .filter(Node::isActive)
+                .map(MovingKeys::server)
+                .collect(Collectors.toSet());
         Set<String> foreign = new TreeSet<>();
         Set<String> behind = new TreeSet<>();
         for (ServerFacts server : all) {
-            long nodeCount = countNodesAt(server);
+            boolean isActive = activeServers.contains(MovingKeys.server(server.node()));
             for (ConnectedRouters.RouterEntry router : server.routers()) {
                 String name = router.name() + " on " + router.host();
                 // Ignore AHEAD while another mover is running.
                 boolean differs = router.state() == ConnectedRouters.State.DIFFERENT
                         || (router.state() == ConnectedRouters.State.AHEAD
                                 && current.next().isEmpty());
-                if (nodeCount == 0 ? !sourceRouters.contains(router.name()) : differs) {
+                if (isActive ? differs : !sourceRouters.contains(router.name())) {
                     foreign.add(name);
-                } else if (nodeCount > 0 && router.state() == ConnectedRouters.State.BEHIND) {
+                } else if (isActive && router.state() == ConnectedRouters.State.BEHIND) {
                     behind.add(name);
                 }
             }
@@ -177,14 +203,6 @@ final class ServerChecks {
                 && all.stream().allMatch(server -> server.routers().isEmpty())) {
             add(WARNING, "routers", "no router is connected: make sure that all clients will use the new topology");
         }
-    }
-
-    /** Returns the number of active nodes that currently point to this server. */
-    private long countNodesAt(ServerFacts server) {
-        String address = MovingKeys.server(server.node());
-        return current.topology().nodes().stream()
-                .filter(node -> node.isActive() && MovingKeys.server(node).equals(address))
-                .count();
     }
 
     private void checkDirectClients(ServerFacts server) {
@@ -229,10 +247,7 @@ final class ServerChecks {
                                 + " key that uses an unsupported feature would cancel the move"));
     }
 
-    private void checkMemory(ServerFacts target) {
-        long incomingBytes = sources.stream()
-                .mapToLong(source -> source.keys().bytesTo(target.node()))
-                .sum();
+    private void checkMemory(ServerFacts target, long incomingBytes) {
         if (incomingBytes == 0 && moving.isReplicated()) {
             return;
         }
@@ -265,7 +280,7 @@ final class ServerChecks {
     /** Checks that a target has the same settings, persistence, replicas and functions as the sources. */
     private void checkSettings(ServerFacts target) {
         findings.addAll(target.settings()
-                .compareWith(sources.stream().map(ServerFacts::settings).toList()));
+                .compareWith(distinctSources.stream().map(ServerFacts::settings).toList()));
         anySource(source -> Objects.equals(source.persistenceEnabled(), true)
                         && Objects.equals(target.persistenceEnabled(), false))
                 .ifPresent(source -> add(
@@ -315,7 +330,7 @@ final class ServerChecks {
     }
 
     private Optional<ServerFacts> anySource(Predicate<ServerFacts> filter) {
-        return sources.stream().filter(filter).findFirst();
+        return distinctSources.stream().filter(filter).findFirst();
     }
 
     private static String formatList(Collection<String> names) {
