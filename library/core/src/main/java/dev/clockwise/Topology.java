@@ -34,6 +34,7 @@ public final class Topology {
     private final int databases;
     private final boolean cache;
     private final List<Node> nodes;
+    private final LazyFingerprint placementFingerprint = new LazyFingerprint(this::computePlacementFingerprint);
 
     private Topology(
             long epoch,
@@ -263,9 +264,14 @@ public final class Topology {
 
     /**
      * Returns a fingerprint of everything that affects placement: the rule, the sharding, the replication factor, and
-     * each active node's id, weight, zone, explicit points and attributes. All routers must agree on it. O(nodes).
+     * each active node's id, weight, zone, explicit points and attributes. All routers must agree on it. The first call is
+     * O(nodes).
      */
     public Fingerprint placementFingerprint() {
+        return placementFingerprint.get();
+    }
+
+    private Fingerprint computePlacementFingerprint() {
         Fingerprint.Builder fields = ruleFields("clockwise-placement-1", rule.canonical());
         for (Node node : nodes) {
             if (node.isActive()) {

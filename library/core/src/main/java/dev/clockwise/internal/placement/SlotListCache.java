@@ -91,8 +91,8 @@ final class SlotListCache {
     }
 
     /**
-     * Like {@link #complete()}, but starts from the lists of another table with the same slots. If a slot has the same
-     * owner and no node of its list has changed, only added nodes can enter that list.
+     * Like {@link #complete()}, but starts from the lists of another table with the same slots, if those are complete. If a
+     * slot has the same owner and no node of its list has changed, only added nodes can enter that list.
      */
     void completeFrom(SlotListCache before) {
         if (isComplete) {
@@ -102,7 +102,10 @@ final class SlotListCache {
                 before.scores.activeNodes().active(),
                 scores.activeNodes().active(),
                 (old, node) -> NodeDelta.haveSameWeight(old, node) && Objects.equals(old.zone(), node.zone()));
-        if (!delta.isSmall() || before.owners.length != owners.length || before.entriesPerSlot != entriesPerSlot) {
+        if (!before.isComplete
+                || !delta.isSmall()
+                || before.owners.length != owners.length
+                || before.entriesPerSlot != entriesPerSlot) {
             complete();
             return;
         }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,7 +142,7 @@ public final class CommandDiscovery implements TableWatcher {
     @Override
     public void onTableChanged(RoutingTable routingTable) {
         List<Node> nodes = routingTable.activeOrJoining();
-        queried.retainAll(nodes.stream().map(Endpoint::of).toList());
+        queried.retainAll(nodes.stream().map(Endpoint::of).collect(Collectors.toSet()));
         unanswered.retainAll(queried);
         runIds.keySet().retainAll(queried);
         versions.keySet().retainAll(queried);

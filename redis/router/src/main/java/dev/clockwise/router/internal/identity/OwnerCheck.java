@@ -76,8 +76,12 @@ public final class OwnerCheck implements EditCheck {
             former = OwnerEvidence.predecessorOf(candidate, history).orElse(null);
             evidence = former == null ? evidence : survey(candidate, former);
         }
-        Decision decision =
-                evidence.decide(candidate, former, current == null ? null : currentRecord.apply(current), history);
+        Decision decision = evidence.decide(
+                candidate,
+                OwnerRecord.of(candidate),
+                former,
+                current == null ? null : currentRecord.apply(current),
+                history);
         if (decision.outcome() == Outcome.ADOPT || (current == null && decision.outcome() == Outcome.REFUSE_OUTDATED)) {
             return decision;
         }

@@ -64,7 +64,7 @@ public final class OwnerEvidence {
     public boolean refuses(Revision stored, List<HistoryEntry> history) {
         Versions versions = version -> history;
         Revision former = predecessorOf(stored, versions).orElse(null);
-        return decide(stored, former, null, versions).outcome() != Outcome.ADOPT;
+        return decide(stored, OwnerRecord.of(stored), former, null, versions).outcome() != Outcome.ADOPT;
     }
 
     /** Returns whether routers have served the document's version or a later one. */
@@ -85,11 +85,16 @@ public final class OwnerEvidence {
     /**
      * Compares a document with the owners that were last served or, up to its own version, published.
      *
+     * @param own the record of the document
      * @param former the revision that the document replaces, if it is known
      * @param serving the record of what a running router serves, which it knows even if no server has that record
      */
-    Decision decide(Revision document, @Nullable Revision former, @Nullable OwnerRecord serving, Versions history) {
-        OwnerRecord own = OwnerRecord.of(document);
+    Decision decide(
+            Revision document,
+            OwnerRecord own,
+            @Nullable Revision former,
+            @Nullable OwnerRecord serving,
+            Versions history) {
         Stream<OwnerRecord> known =
                 Stream.ofNullable(serving).filter(record -> record.owners().nodeCount() > 0);
         OwnerRecord served = newest(Stream.concat(served(own), known), own)

@@ -111,8 +111,8 @@ public final class OwnerGuard implements AutoCloseable {
             return Optional.empty();
         }
         OwnerRecord serving = confirmed ? claimOf(revision) : null;
-        Decision decision =
-                new OwnerEvidence(Map.of(node, identity)).decide(revision, null, serving, version -> List.of());
+        Decision decision = new OwnerEvidence(Map.of(node, identity))
+                .decide(revision, recordOf(revision), null, serving, version -> List.of());
         if (decision.outcome() == Outcome.ADOPT) {
             if (serving == null) {
                 learn(decision);

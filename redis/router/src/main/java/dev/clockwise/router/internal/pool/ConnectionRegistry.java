@@ -50,6 +50,9 @@ public final class ConnectionRegistry {
     /** The values of {@link #sharedByEndpoint}, keyed by node identity for allocation-free lookup. */
     private final IdentityHashMap<Node, SharedConnections> sharedByNode = new IdentityHashMap<>();
 
+    /** The size at which closed connections are next removed from {@link #exclusiveConnections}, in amortized O(1). */
+    private int nextPruneSize;
+
     private boolean sweepScheduled;
 
     public ConnectionRegistry(
@@ -138,7 +141,10 @@ public final class ConnectionRegistry {
                 shared(node).kill(broken);
             }
         });
-        exclusiveConnections.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
+        if (exclusiveConnections.size() >= nextPruneSize) {
+            exclusiveConnections.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
+            nextPruneSize = 2 * exclusiveConnections.size();
+        }
         exclusiveConnections.add(created);
         return created.inDatabase(database);
     }

@@ -80,6 +80,10 @@ public record NodeCounts(String node, List<NodeMeter> meters) {
     }
 
     private long sum(ToLongFunction<NodeMeter> counter) {
-        return meters.stream().mapToLong(counter).sum();
+        long total = 0;
+        for (NodeMeter meter : meters) { // a stream would cost more than the sum, for each counter of each node
+            total += counter.applyAsLong(meter);
+        }
+        return total;
     }
 }
