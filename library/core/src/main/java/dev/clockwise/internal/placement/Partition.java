@@ -43,7 +43,7 @@ public sealed interface Partition extends Ownership permits Arcs, Residues {
     /**
      * Announces that the lists of all cells are about to be read, which some partitions compute faster together.
      *
-     * @param previous a similar partition whose lists have been prepared, or null
+     * @param previous a similar partition whose lists are reused if they have been prepared, or null
      */
     default void prepareLists(int copies, @Nullable Partition previous) {}
 

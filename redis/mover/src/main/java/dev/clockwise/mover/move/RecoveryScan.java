@@ -25,13 +25,13 @@ record RecoveryScan(MoveWaiter waiter, MoveConnections servers, Membership joini
     /** The copies of a key do not expire at the same instant, so one with less time left is not counted as lost. */
     private static final long MIN_TTL_MILLIS = 2_000;
 
-    /** Returns the counts by node id. Scans one server at a time, so that only one page of keys is in memory. */
+    /** Returns the counts by node id. The scans run one at a time, so that only one page of keys is in memory. */
     Map<String, RecoveryLoss.StoredKeys> count() {
         List<Holder> holders = List.copyOf(joining.holders());
         Map<Holder, Long> onlyCopies = new HashMap<>();
         holders.forEach(holder -> onlyCopies.put(holder, countOnlyCopies(holder)));
         Iterator<RecoveryLoss.StoredKeys> counts = waiter.awaitAll(
-                        holders, holder -> countAll(holder, onlyCopies.getOrDefault(holder, 0L)))
+                        holders, holder -> readTotals(holder, Objects.requireNonNull(onlyCopies.get(holder))))
                 .iterator();
         Map<String, RecoveryLoss.StoredKeys> byNode = new TreeMap<>();
         holders.forEach(holder -> byNode.put(holder.node().id(), counts.next()));
@@ -51,7 +51,7 @@ record RecoveryScan(MoveWaiter waiter, MoveConnections servers, Membership joini
         return onlyCopies;
     }
 
-    private CompletableFuture<RecoveryLoss.StoredKeys> countAll(Holder holder, long onlyCopies) {
+    private CompletableFuture<RecoveryLoss.StoredKeys> readTotals(Holder holder, long onlyCopies) {
         AsyncNodeClient server = servers.connectionTo(holder.node());
         return server.info("keyspace").thenCombine(server.execute("EXISTS", ReservedKeys.ALL), (keyspace, reserved) -> {
             Map<Integer, Long> byDatabase = keyspace.keysByDatabase();

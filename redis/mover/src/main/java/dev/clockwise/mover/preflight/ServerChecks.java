@@ -329,6 +329,7 @@ final class ServerChecks {
                         + " that no move has left there: " + StrayKeys.REMEDY);
     }
 
+    /** The filter may read only what {@link #configurationOf} includes. */
     private Optional<ServerFacts> anySource(Predicate<ServerFacts> filter) {
         return distinctSources.stream().filter(filter).findFirst();
     }

@@ -33,6 +33,9 @@ public final class ConnectionRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionRegistry.class);
     private static final long SWEEP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** The minimum time between two searches for closed exclusive connections, each of which visits all of them. */
+    private static final long PRUNE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** How long a shared connection stays open if it was requested after its node had left the topology. */
     private static final long REMOVED_NODE_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -50,9 +53,7 @@ public final class ConnectionRegistry {
     /** The values of {@link #sharedByEndpoint}, keyed by node identity for allocation-free lookup. */
     private final IdentityHashMap<Node, SharedConnections> sharedByNode = new IdentityHashMap<>();
 
-    /** The size at which closed connections are next removed from {@link #exclusiveConnections}, in amortized O(1). */
-    private int nextPruneSize;
-
+    private long lastPruneNanos;
     private boolean sweepScheduled;
 
     public ConnectionRegistry(
@@ -61,6 +62,7 @@ public final class ConnectionRegistry {
         this.dialer = dialer;
         this.healthObserver = healthObserver;
         this.pool = new ConnectionPool(loop, descriptors);
+        this.lastPruneNanos = loop.nanoTime();
     }
 
     /** Returns the shared connection to a node for the router's internal commands. */
@@ -141,9 +143,9 @@ public final class ConnectionRegistry {
                 shared(node).kill(broken);
             }
         });
-        if (exclusiveConnections.size() >= nextPruneSize) {
+        if (loop.nanoTime() - lastPruneNanos >= PRUNE_INTERVAL_NANOS) {
             exclusiveConnections.removeIf(connection -> connection.isClosed() && connection.pendingCount() == 0);
-            nextPruneSize = 2 * exclusiveConnections.size();
+            lastPruneNanos = loop.nanoTime();
         }
         exclusiveConnections.add(created);
         return created.inDatabase(database);
