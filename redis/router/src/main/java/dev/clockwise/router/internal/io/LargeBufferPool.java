@@ -7,8 +7,8 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reuses the buffers in which large frames are assembled. Netty pools none above 1 MiB, and to map and zero a new one
- * takes longer than to relay its content.
+ * Reuses the buffers in which large frames are assembled. Netty pools none above 1 MiB, and allocating and zeroing a new one
+ * takes longer than relaying its content.
  *
  * <p>The pool keeps one reference to each of its most recently used buffers, so a buffer is free if that is its only one.
  * Thread-safe.
@@ -57,7 +57,7 @@ public final class LargeBufferPool {
         return buffer;
     }
 
-    /** Gives up all buffers. Those that are in use stay valid, and the pool remains usable. */
+    /** Releases the pooled references. Buffers that are in use stay valid, and the pool remains usable. */
     public void clear() {
         shrinkTo(0);
     }

@@ -68,7 +68,7 @@ public final class MemoryBudget {
         accountLimit = totalLimit / 4 * 3;
     }
 
-    /** Returns the pool for assembling frames. Whoever stops the event loops that use it must clear it. */
+    /** Returns the pool for assembling frames. It must be cleared after the event loops that use it have stopped. */
     public LargeBufferPool largeBuffers() {
         return largeBuffers;
     }
