@@ -491,7 +491,9 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
             return;
         }
         queue.close();
-        if (calls.size() == 0 || (!isExclusive() && state != State.READY)) {
+        // A healthy handshake may finish: a node that a move has renamed still has the keys of the waiting calls.
+        boolean canServe = state == State.READY || (state == State.CONNECTING && failures == 0);
+        if (calls.size() == 0 || !(isExclusive() || canServe)) {
             closeNow();
         }
     }

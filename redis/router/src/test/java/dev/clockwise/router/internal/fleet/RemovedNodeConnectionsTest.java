@@ -3,6 +3,7 @@ package dev.clockwise.router.internal.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.router.testing.SteeredSource;
 import dev.clockwise.router.testing.TestFleet;
@@ -57,6 +58,25 @@ class RemovedNodeConnectionsTest extends GatedRouterTestBase {
         CompletableFuture<Value> reply = pingB();
         network.idle(Duration.ofSeconds(3));
 
+        network.resume(port);
+        network.idle(Duration.ofSeconds(5));
+
+        assertThat(reply).isCompleted();
+        assertThat(fleet.callNode("b", "CLIENT LIST")).doesNotContain("name=gated");
+    }
+
+    @Test
+    void callThatAwaitsAHandshakeAtTheCutoverIsAnswered() throws Exception {
+        serve(source.current().thenCopying(source.current().topology().minus("b")));
+        network.suspend(port);
+        CompletableFuture<Value> reply = router.fleet()
+                .controlLoop()
+                .connections()
+                .shared(b, RedisProtocol.RESP3)
+                .client()
+                .execute("PING");
+
+        serve(source.current().thenSwitched());
         network.resume(port);
         network.idle(Duration.ofSeconds(5));
 
