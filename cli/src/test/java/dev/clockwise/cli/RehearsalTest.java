@@ -124,6 +124,7 @@ class RehearsalTest {
                 "EVAL return(redis.call('DBSIZE')) 1 x",
                 "RPUSH a:q# v;BLPOP a:q# a:r# 1",
                 "SORT x BY y*",
+                "SORT x BY {y}*",
                 "SORT x BY a:*",
                 "SORT a:s# GET y*",
                 "SORT x GET y:*:{a:7}",
@@ -146,7 +147,10 @@ class RehearsalTest {
             }
         }
         assertThat(rehearsal().findValues("resolvable")).isNotEmpty().allMatch(JsonNode::asBoolean);
-        assertThat(refused).hasSize(fields.isEmpty() ? 20 : 19);
+        assertThat(refused)
+                .hasSize(fields.isEmpty() ? 21 : 20)
+                .contains("SORT x BY y*")
+                .doesNotContain("SORT x BY {y}*");
     }
 
     @Test

@@ -143,7 +143,7 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
                     .filter(sharding -> forecast.prefixesToUnshard().containsAll(sharding.allPrefixes()))
                     .isPresent();
             String alternative = followingTagsCostsAllPrefixes
-                    ? ", which leaves no key sharded; if the cause is a script's pattern, run move --no-follow-tags instead, and rehearse again"
+                    ? ", which leaves no key sharded; if the cause is a pattern in SORT or a script, run move --no-follow-tags instead, and rehearse again"
                     : "";
             findings.add(risk(resolvable, "keep their keys unsharded" + alternative));
         }

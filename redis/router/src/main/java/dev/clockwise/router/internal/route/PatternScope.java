@@ -29,17 +29,25 @@ public record PatternScope(byte[] key, boolean isCertain) {
                     .anyMatch(prefix -> prefix.length() > start.length() && prefix.startsWith(start));
             return matchesLongerPrefix ? null : new PatternScope(startBytes, true);
         }
-        Sharding sharding = placement.topology().sharding().orElse(null);
-        if (sharding == null || InternalPlacement.of(placement).mayShard(startBytes)) {
+        if (placement.topology().sharding().isEmpty()
+                || InternalPlacement.of(placement).mayShard(startBytes)) {
             return null;
         }
+        boolean isLiteral = start.length() == pattern.length;
+        return new PatternScope(Sharding.unshardedKey(), isLiteral || !mayFollowLaterTag(placement, start));
+    }
+
+    /** Returns whether a hash tag that opens after this start of a key can shard the key. */
+    static boolean mayFollowLaterTag(Placement placement, String start) {
         HashTag tag = placement.advanced().keyHash().tag();
-        boolean mayFollowTag = sharding.followsTags()
-                && !sharding.allPrefixes().isEmpty()
-                && tag != null
-                && start.length() < pattern.length
-                && start.indexOf(tag.open()) < 0;
-        return new PatternScope(Sharding.unshardedKey(), !mayFollowTag);
+        return tag != null
+                && start.indexOf(tag.open()) < 0
+                && placement
+                        .topology()
+                        .sharding()
+                        .filter(sharding -> sharding.followsTags()
+                                && !sharding.allPrefixes().isEmpty())
+                        .isPresent();
     }
 
     /** Returns the scope of a SCAN or KEYS, or null if it addresses sharded keys. */

@@ -1,7 +1,6 @@
 package dev.clockwise.router.internal.route;
 
 import dev.clockwise.Node;
-import dev.clockwise.Placement;
 import dev.clockwise.Sharding;
 import dev.clockwise.internal.placement.InternalPlacement;
 import dev.clockwise.router.internal.error.ErrorPrefix;
@@ -306,13 +305,13 @@ public class RoutePlanner {
         }
     }
 
-    /** Returns whether SORT may use a pattern: its key and all keys that the pattern refers to are unsharded. */
+    /** Returns whether SORT may use a pattern: its key and all keys that the pattern can refer to are unsharded. */
     protected boolean acceptsPattern(byte[] key, byte[] pattern) {
-        Placement placement = table.placement();
-        return !InternalPlacement.of(placement).isSharded(key, 0, key.length)
-                && !InternalPlacement.of(placement)
-                        .isSharded(pattern, 0, pattern.length) // by a hash tag after the wildcard
-                && !InternalPlacement.of(placement).mayShard(literalStart(pattern));
+        InternalPlacement placement = InternalPlacement.of(table.placement());
+        byte[] start = literalStart(pattern);
+        return !placement.isSharded(key, 0, key.length)
+                && !placement.mayShard(start)
+                && !PatternScope.mayFollowLaterTag(table.placement(), new String(start, StandardCharsets.ISO_8859_1));
     }
 
     /** Returns the part of a SORT pattern that precedes its wildcard. */

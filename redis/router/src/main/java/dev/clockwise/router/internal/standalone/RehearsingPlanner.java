@@ -18,7 +18,6 @@ import dev.clockwise.router.internal.route.TransactionKind;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,15 +82,9 @@ public final class RehearsingPlanner extends StandalonePlanner {
     @Override
     protected boolean acceptsPattern(byte[] key, byte[] pattern) {
         if (!super.acceptsPattern(key, pattern)) {
-            byte[] start = literalStart(pattern);
-            String text = new String(start, StandardCharsets.ISO_8859_1);
-            List<byte[]> keys = List.of(key, pattern);
-            Stream<ShardPrefix> prefixes = placement.advanced().keyHash().tagPrefixes().stream()
-                            .anyMatch(prefix -> prefix.startsWith(text))
-                    ? Stream.empty()
-                    : Stream.concat(
-                            InternalPlacement.of(placement).shardPrefixesUnder(start).stream(), prefixesOf(keys));
-            record(Outcome.REFUSED, "sort", keys, prefixes, pattern);
+            List<ShardPrefix> prefixes =
+                    new ScriptViolation("sort", literalStart(pattern), true, key).prefixesToUnshard(placement);
+            record(Outcome.REFUSED, "sort", List.of(key, pattern), prefixes.stream(), pattern);
         }
         return true;
     }
