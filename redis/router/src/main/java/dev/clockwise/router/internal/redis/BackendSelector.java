@@ -12,6 +12,7 @@ import dev.clockwise.router.internal.fleet.Fleet;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.hot.NearCache;
 import dev.clockwise.router.internal.hot.NearCacheReader;
+import dev.clockwise.router.internal.identity.IdentityGuard;
 import dev.clockwise.router.internal.rehearsal.RehearsalRecorder;
 import dev.clockwise.router.internal.replication.Replicator;
 import dev.clockwise.router.internal.replication.routing.ReplicaPlanner;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Selects the backend implementation for each routing table. Thread-safe. */
 final class BackendSelector {
     private final KeyPolicy policy;
+    private final IdentityGuard identities;
     private final RouterScripts knownScripts;
     private final ScriptRegistry registry;
     private final RehearsalRecorder recorder;
@@ -37,6 +39,7 @@ final class BackendSelector {
     BackendSelector(Fleet fleet, KeyPolicy policy, RehearsalRecorder recorder) {
         this.recorder = recorder;
         this.policy = policy;
+        this.identities = fleet.identities();
         FleetLoop control = fleet.controlLoop();
         this.knownScripts = RouterScripts.of(control);
         this.registry = new ScriptRegistry(control, fleet.table(), knownScripts.cache(), BackendSelector::scriptPolicy);
@@ -91,7 +94,8 @@ final class BackendSelector {
                                 ? new RehearsingPlanner(loop, table, policy, rule, recorder)
                                 : new StandalonePlanner(loop, table, policy, rule),
                         scripts,
-                        replicaReader);
+                        replicaReader,
+                        identities::isUnverified);
             case REPLICATED ->
                 new ReplicatedBackend(
                         loop, new ReplicaPlanner(loop, table, policy, rule), scripts, replicaReader, replicator);

@@ -7,9 +7,12 @@ import dev.clockwise.router.internal.backend.ReplicaReader;
 import dev.clockwise.router.internal.backend.ScriptServices;
 import dev.clockwise.router.internal.connection.InternalCall;
 import dev.clockwise.router.internal.connection.NodeConnection;
+import dev.clockwise.router.internal.error.ErrorPrefix;
+import dev.clockwise.router.internal.error.Reason;
 import dev.clockwise.router.internal.fence.Fence;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.identity.RouterFlush;
+import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.router.internal.route.RoutePlanner;
 import dev.clockwise.wire.internal.command.CommandId;
@@ -17,6 +20,7 @@ import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTrait;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * The backend for standalone Redis servers. It excludes the router's reserved keys from key counts, and forwards
@@ -24,9 +28,21 @@ import java.util.concurrent.CompletableFuture;
  */
 public class StandaloneBackend extends AbstractBackend {
 
+    private final Predicate<Node> isUnverified;
+
+    /**
+     * Creates the backend of one routing table.
+     *
+     * @param isUnverified whether a node is served although its server has keys of unknown origin
+     */
     public StandaloneBackend(
-            FleetLoop loop, RoutePlanner planner, ScriptServices scripts, ReplicaReader replicaReader) {
+            FleetLoop loop,
+            RoutePlanner planner,
+            ScriptServices scripts,
+            ReplicaReader replicaReader,
+            Predicate<Node> isUnverified) {
         super(loop, planner, scripts, replicaReader);
+        this.isUnverified = isUnverified;
     }
 
     @Override
@@ -35,6 +51,9 @@ public class StandaloneBackend extends AbstractBackend {
         if (spec.id() == CommandId.DBSIZE || spec.id() == CommandId.INFO) {
             KeyCountCommands.send(command, this, plan(command), joiner);
             return;
+        }
+        if (spec.has(CommandTrait.FLUSHES)) {
+            table.active().forEach(this::requireVerified);
         }
         if (spec.id() == CommandId.FLUSHALL
                 || (spec.id() == CommandId.FLUSHDB && command.session().database() == 0)) {
@@ -45,6 +64,18 @@ public class StandaloneBackend extends AbstractBackend {
             table.sharedServers().representativesIn(table.joining()).forEach(node -> sendToJoiningNode(command, node));
         }
         super.broadcast(command, joiner);
+    }
+
+    /** Refuses a flush that could delete another application's data. */
+    private void requireVerified(Node node) {
+        if (isUnverified.test(node)) {
+            throw new RefusedException(ErrorPrefix.ERR
+                    .error(
+                            Reason.UNSUPPORTED,
+                            "the server of node " + node.quotedId()
+                                    + " has keys of unknown origin, so nothing was flushed")
+                    .withRemedy("correct its address, or run clockwise accept if it is the right server"));
+        }
     }
 
     /**

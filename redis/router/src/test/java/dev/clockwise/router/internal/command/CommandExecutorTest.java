@@ -239,7 +239,8 @@ class CommandExecutorTest {
                                         new RoutePlanner(loop, table, policy, MultiKeyRule.SAME_NODE),
                                         scriptServices(loop),
                                         new ReplicaReader(
-                                                loop, router.redisRouter().replicaMonitor(), new ReadMeter())),
+                                                loop, router.redisRouter().replicaMonitor(), new ReadMeter()),
+                                        node -> false),
                                 ClientPolicy.OPEN,
                                 new SharedCommandState(
                                         CommandDiscovery.start(loop),
@@ -299,7 +300,8 @@ class CommandExecutorTest {
                     loop,
                     new RoutePlanner(loop, loop.table(), new FollowUpPolicy(), MultiKeyRule.SAME_NODE),
                     scriptServices(loop),
-                    replicaReader);
+                    replicaReader,
+                    node -> false);
         }
 
         @Override

@@ -251,6 +251,25 @@ class StandaloneIdentityTest {
 
     @Test
     @Tag("long")
+    void flushIsRefusedWhileAServerIsUnverified() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS);
+        RedisServer foreignServer = startNonempty();
+        redirect(addressA, foreignServer.port());
+        awaitWrite(router, "a", foreignServer);
+        awaitCauses(router, HealthCause.UNVERIFIED_SERVER);
+        call(serverB, "SET kept 1");
+
+        for (String flush : List.of("FLUSHALL", "FLUSHDB")) {
+            assertThatThrownBy(() -> router.send(flush).join())
+                    .hasMessageContainingAll("node \"a\"", "clockwise accept");
+        }
+
+        assertThat(call(foreignServer, "EXISTS existing")).isEqualTo(":1\r\n");
+        assertThat(call(serverB, "EXISTS kept")).isEqualTo(":1\r\n");
+    }
+
+    @Test
+    @Tag("long")
     void serverOfAnotherFleetWithTheSameIdsIsReported() throws Exception {
         Router router = connectAndAwaitMarks(OPTIONS);
         RedisServer otherFleetServer = startNonempty();

@@ -48,7 +48,7 @@ public final class ReplicatedBackend extends StandaloneBackend {
             ScriptServices scripts,
             ReplicaReader replicaReader,
             Replicator replicator) {
-        super(loop, planner, scripts, replicaReader);
+        super(loop, planner, scripts, replicaReader, node -> false); // an unverified server is never in sync
         this.planner = planner;
         this.membership = planner.membership();
         this.replicator = replicator;
