@@ -46,7 +46,7 @@ class InspectionTest {
     }
 
     @Test
-    void auditDoesNotSuggestRemovingKeptOriginals() throws Exception {
+    void auditNeitherRemovesKeptOriginalsNorSuggestsIt() throws Exception {
         operator.startNodes(2, 1);
         Node added = fleet.startNode("c");
         operator.killMove("--add c", Step.REMOVE, topology -> topology.plus(added));
@@ -54,7 +54,12 @@ class InspectionTest {
 
         fleet.callNode("c", "FLUSHALL");
         CommandRun run = operator.run(1, "audit");
-        assertThat(run.text() + run.err()).doesNotContain("--remove").contains("A new server has lost its keys");
+        assertThat(run.text() + run.err()).doesNotContain("--remove").contains("docs/runbooks/new-server-lost-keys.md");
+
+        String keys = fleet.callNode("a", "DBSIZE");
+        assertThat(operator.run(2, "audit --remove --yes --trust-file").err())
+                .contains("kept its originals", "0 keys were removed");
+        assertThat(fleet.callNode("a", "DBSIZE")).isEqualTo(keys);
     }
 
     @Test

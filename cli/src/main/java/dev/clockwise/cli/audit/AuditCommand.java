@@ -53,9 +53,13 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 1 if stray keys or differing replicas remain, a node is not in sync, or the scan"
                     + " reached --budget. Exits with 2 if a node could not be read or the removal or repair was"
-                    + " aborted. See docs/reference/audit.md."
+                    + " aborted. See docs/reference/moves.md#stray-keys."
         })
 public final class AuditCommand extends ReportCommand {
+
+    private static final String KEPT_ORIGINALS =
+            "the last move has kept its originals, because they may be the only copies: see "
+                    + Runbook.NEW_SERVER_LOST_KEYS;
 
     @Option(
             names = {"-t", "--topology"},
@@ -167,6 +171,9 @@ public final class AuditCommand extends ReportCommand {
     }
 
     private StrayKeyRemoval.Outcome removeStrayKeys(Audit audit, Revision revision, AuditReport report) {
+        if (hasKeptOriginals(revision)) {
+            return new StrayKeyRemoval.Outcome(0, 0, KEPT_ORIGINALS);
+        }
         try (Store store = Stores.open(location.withSecrets())) {
             return audit.prepareRemoval(() -> isStillStored(store, revision), trustFile)
                     .run(() -> confirmRemoval(report));
@@ -202,23 +209,20 @@ public final class AuditCommand extends ReportCommand {
         }
     }
 
-    /** Warns of what a removal would lose, and returns whether the last move keeps its originals on purpose. */
-    private boolean warnAboutOnlyCopies(AuditReport report) {
-        if (report.strayKeysMissingOnOwner() > 0) {
-            terminal.warn(AuditText.onlyCopyWarning(report));
-        }
-        Revision current = report.revision();
-        boolean kept = new MoveHistory(location.readHistory())
+    /** Returns whether the last move keeps its originals on purpose, because a new owner may have lost its keys. */
+    private boolean hasKeptOriginals(Revision current) {
+        return new MoveHistory(location.readHistory())
                 .lastCutover()
                 .filter(move -> move.after().equalsIgnoringEpoch(current.topology()))
                 .map(move -> Originals.read(move, move.after().nodes(), current, credentials::applyTo))
                 .filter(originals -> originals.anyIs(KeyStatus.ONLY_COPIES))
                 .isPresent();
-        if (kept) {
-            terminal.warn("warning: the last move has kept its originals, because they may be the only copies:"
-                    + " see \"A new server has lost its keys\" in docs/guides/failures.md");
+    }
+
+    private void warnAboutOnlyCopies(AuditReport report) {
+        if (report.strayKeysMissingOnOwner() > 0) {
+            terminal.warn(AuditText.onlyCopyWarning(report));
         }
-        return kept;
     }
 
     private boolean confirmRemoval(AuditReport report) {
@@ -236,7 +240,10 @@ public final class AuditCommand extends ReportCommand {
         if (json) {
             terminal.printIgnoringBrokenPipe(() -> Json.write(terminal.out(), AuditJson.of(report, removal, repaired)));
         } else if (report.strayKeys() > 0 && !remove) {
-            if (!warnAboutOnlyCopies(report) && report.revision().next().isEmpty()) {
+            warnAboutOnlyCopies(report);
+            if (hasKeptOriginals(report.revision())) {
+                terminal.warn("warning: " + KEPT_ORIGINALS);
+            } else if (report.revision().next().isEmpty()) {
                 String keys = report.isReplicated() ? "the stray keys" : "them";
                 String advice = report.strayKeysMissingOnOwner() == 0
                         ? "Add --remove to delete " + keys + "."

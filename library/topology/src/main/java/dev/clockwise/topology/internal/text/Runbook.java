@@ -4,6 +4,13 @@ import java.util.Locale;
 
 /** The procedures in the manual that messages refer to. */
 public enum Runbook {
+    NODE_DOWN,
+    SERVER_RETURNS_EMPTY,
+    UNEXPECTED_DATA,
+    ALL_COPIES_LOST,
+    STORE_UNAVAILABLE,
+    MOVE_FAILS,
+    NEW_SERVER_LOST_KEYS,
     RESTORE_STORE,
     CLONE_FLEET,
     REPLACE_SERVER,
