@@ -90,7 +90,7 @@
     <junit.version>6.1.3</junit.version>
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- docs/reference/frameworks.md and docs/guides/library.md name this version too. -->
+    <!-- docs/reference/choosing-keys.md and docs/guides/library.md name this version too. -->
     <redisson.version>3.52.0</redisson.version>
     <kafka.version>3.9.1</kafka.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
@@ -773,7 +773,7 @@
                     <include>*.md</include>
                     <include>*.yaml</include>
                     <include>docs/**/*.md</include>
-                    <include>docs/**/*.yaml</include>
+                    <include>specs/**/*.md</include>
                     <include>config/**</include>
                     <include>.ci/*</include>
                     <include>.github/**</include>

@@ -16,7 +16,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The launcher builds under another name, and then moves the jar over the one that may be running. -->
     <runnable>clockwise</runnable>
-    <!-- docs/reference/frameworks.md names this version too. -->
+    <!-- docs/reference/choosing-keys.md names this version too. -->
     <spring-session.version>4.2.0</spring-session.version>
   </properties>
 

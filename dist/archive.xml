@@ -27,6 +27,7 @@
         <include>SECURITY.md</include>
         <include>LICENSE</include>
         <include>docs/**</include>
+        <include>specs/**</include>
         <include>examples/**</include>
       </includes>
       <excludes>

@@ -87,7 +87,7 @@ tests:
           - exp_labels: { severity: critical, cluster: cache }
             exp_annotations:
               summary: "A server of cache has lost its data within the last hour."
-              description: "Run clockwise status for the node, and see docs/guides/failures.md#a-server-has-lost-its-data."
+              description: "Run clockwise status for the node, and see docs/runbooks/server-returns-empty.md."
       - { alertname: ClockwiseDegraded, eval_time: 20m, exp_alerts: [] }
       - { alertname: ClockwiseDataLost, eval_time: 71m, exp_alerts: [] }
   - interval: 1m

@@ -53,7 +53,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A server of {{ $labels.cluster }} has lost its data within the last hour."
-          description: "Run clockwise status for the node, and see docs/guides/failures.md#a-server-has-lost-its-data."
+          description: "Run clockwise status for the node, and see docs/runbooks/server-returns-empty.md."
       - alert: ClockwiseReplicaOutOfSync
         expr: max by (cluster, node) (clockwise_node_sync_state{state!="in-sync"}) == 1
         for: 5m

@@ -20,7 +20,7 @@
     <!-- The tests run Maven at the lowest priority, and it may have to download Spring Boot. -->
     <test.timeout>30m</test.timeout>
 
-    <!-- docs/reference/frameworks.md and docs/guides/library.md name this version too. -->
+    <!-- docs/reference/choosing-keys.md and docs/guides/library.md name this version too. -->
     <jedis-sharding.version>5.2.0</jedis-sharding.version>
   </properties>
 

@@ -1,4 +1,4 @@
-// Explicit-state model checker for the resharding protocol (docs/design/resharding.md). Start at successors(), which
+// Explicit-state model checker for the resharding protocol (specs/design/resharding.md). Start at successors(), which
 // lists the transitions. This file has the search; the state, invariants, routers and movers are in reshard/.
 //
 // The model has one key, two servers, two routers, two movers, and a topology document with compare-and-set. Versions

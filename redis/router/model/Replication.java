@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * copy, and passes it to {@link #successors}.
  */
 public final class Replication {
-    /** The rules that {@code without=RULE} can disable. The numbers refer to {@code docs/design/replication.md}. */
+    /** The rules that {@code without=RULE} can disable. The numbers refer to {@code specs/design/replication.md}. */
     enum Rule {
         /** A server that has restarted or been flushed is treated as down (K1). */
         INCARNATION,

@@ -35,11 +35,11 @@ class CloneFleetRunbookTest {
         operator.run(0, "move --yes --weight a=2" + (replicas > 1 ? " --replicas 2" : ""));
         Revision before = operator.revision();
         TestFleet clone = fleet.newFleet();
+        Path backup = Files.createDirectory(clone.folder().resolve("backup"));
         RunbookRun run = new RunbookRun(Runbook.CLONE_FLEET, clone.folder())
-                .set("STORE", fleet.topologyFile())
-                .set("CLONE", clone.topologyFile());
-
-        run.runNext();
+                .set("STORE", clone.topologyFile())
+                .set("BACKUP", backup);
+        operator.run(0, "topology show --save " + backup.resolve("topology.yaml"));
         List<String> addresses = new ArrayList<>();
         for (String id : fleet.runningNodes()) {
             addresses.add(id + "=" + clone.startNode(id, "--dir", snapshot(id)).address());
@@ -52,7 +52,7 @@ class CloneFleetRunbookTest {
         }
         FleetOperator cloneOperator = new FleetOperator(clone);
         ServedRouter router = cloneOperator.startRouter();
-        run.set("ADMINS", router.admin().url()).awaitNext();
+        run.setAdmins(router.admin().url()).awaitNext();
         run.assertFinished();
 
         cloneOperator.assertCopies(replicas);

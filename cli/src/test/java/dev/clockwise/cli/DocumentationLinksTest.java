@@ -2,6 +2,7 @@ package dev.clockwise.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.topology.internal.text.Runbook;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,13 +15,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that references to the manual point to existing files and headings. */
 class DocumentationLinksTest {
 
     private static final Path ROOT = ExampleFiles.root();
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\(([^)#:\\s]*)(?:#([^)]+))?\\)");
-    private static final Pattern MANUAL_PATH = Pattern.compile("(docs/[\\w/-]+\\.(?:md|png|service))(?:#([\\w-]+))?");
+    private static final Pattern MANUAL_PATH =
+            Pattern.compile("((?:docs|specs)/[\\w/-]+\\.(?:md|png|service))(?:#([\\w-]+))?");
     private static final Pattern QUOTED_SECTION = Pattern.compile("\"([^\"\\\\\n]+)\\\\?\" in (docs/[\\w/-]+\\.md)");
 
     /** Build output and hidden directories, except for the CI scripts. */
@@ -60,13 +64,21 @@ class DocumentationLinksTest {
     }
 
     @Test
-    void indexLinksToEveryManualPage() throws IOException {
-        Path index = ROOT.resolve("docs/README.md");
+    void everyRunbookThatMessagesNameExists() {
+        assertThat(Runbook.values())
+                .allSatisfy(
+                        runbook -> assertThat(ROOT.resolve(runbook.toString())).exists());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"docs", "specs"})
+    void indexLinksToEveryPage(String directory) throws IOException {
+        Path index = ROOT.resolve(directory).resolve("README.md");
         List<Path> linkedPages = matches(RELATIVE_LINK, index).stream()
                 .map(link -> index.resolveSibling(link.group(1)))
                 .toList();
         assertThat(pages())
-                .filteredOn(page -> page.startsWith(ROOT.resolve("docs")) && !page.equals(index))
+                .filteredOn(page -> page.startsWith(ROOT.resolve(directory)) && !page.equals(index))
                 .isSubsetOf(linkedPages);
     }
 

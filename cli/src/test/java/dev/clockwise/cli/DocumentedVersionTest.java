@@ -21,7 +21,7 @@ class DocumentedVersionTest {
     @Test
     void everyArtifactHasTheVersionOfTheBuild() throws IOException {
         List<String> mentions = new ArrayList<>();
-        for (String root : List.of("README.md", "Dockerfile", "docs", "examples")) {
+        for (String root : List.of("README.md", "Dockerfile", "docs", "specs", "examples")) {
             try (Stream<Path> paths = Files.walk(Path.of("..", root))) {
                 for (Path file : paths.filter(DocumentedVersionTest::isText).toList()) {
                     ARTIFACT_VERSION

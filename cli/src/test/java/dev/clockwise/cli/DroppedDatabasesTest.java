@@ -55,7 +55,7 @@ class DroppedDatabasesTest {
 
         String output =
                 operator.run(0, "move --yes --force --patience 10 --replicas 2").text();
-        assertThat(output).contains("KEYTOOLARGE", "1 MiB", "2,600", "docs/reference/sentinel.md");
+        assertThat(output).contains("KEYTOOLARGE", "1 MiB", "2,600", "docs/guides/choosing-a-backend.md#sentinel");
         assertUndoRestores(output, before);
         router.awaitVersion(operator.revision().version());
         assertThat(select(router.openClient(), 2).call("LPUSH jobs second")).isEqualTo(":1\r\n");

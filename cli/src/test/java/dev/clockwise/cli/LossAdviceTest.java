@@ -93,7 +93,7 @@ class LossAdviceTest {
 
         CommandRun reverse = operator.run(1, "move --reverse --yes");
         assertThat(reverse.text() + reverse.err())
-                .contains("was flushed after the cutover", "A new server has lost its keys")
+                .contains("was flushed after the cutover", "docs/runbooks/new-server-lost-keys.md")
                 .doesNotContain(ROLLBACK);
         String advice = operator.run(1, "move --cancel").err();
         assertThat(advice)

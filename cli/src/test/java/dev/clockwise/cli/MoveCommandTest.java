@@ -232,7 +232,7 @@ class MoveCommandTest {
         }
         secondServer.close();
         assertThat(run(1, "move --cancel --force").err())
-                .contains("any remaining originals are kept", "docs/guides/failures.md")
+                .contains("any remaining originals are kept", "docs/runbooks/new-server-lost-keys.md")
                 .doesNotContain("to delete the leftover keys");
         assertThat(ask(firstServer, "GET k1")).contains("v");
     }

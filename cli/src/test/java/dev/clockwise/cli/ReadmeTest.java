@@ -266,12 +266,7 @@ class ReadmeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        README + ", 1",
-        "docs/guides/resharding.md, 1",
-        "docs/reference/planning.md, 11",
-        TWEMPROXY_GUIDE + ", 6"
-    })
+    @CsvSource({README + ", 1", "docs/reference/planning.md, 6", TWEMPROXY_GUIDE + ", 4"})
     void consoleExamplesMatchCommandOutput(String page, int minCommands) throws IOException {
         String keys = ExampleFiles.keys(folder);
         int commands = 0;
@@ -361,11 +356,7 @@ class ReadmeTest {
                         text(ExampleFiles.root().relativize(page).toString()).contains("```console"))
                 .extracting(page -> page.getFileName().toString())
                 .containsExactlyInAnyOrder(
-                        README,
-                        "resharding.md",
-                        "planning.md",
-                        "migrating-from-twemproxy.md",
-                        "choosing-a-placement.md");
+                        README, "planning.md", "migrating-from-twemproxy.md", "choosing-a-placement.md");
     }
 
     private static List<String> guideBlocks(String language) throws IOException {

@@ -85,7 +85,7 @@ class RemoveStoppedNodeTest {
     private void assertRefusedWithoutPlan(String change) {
         CommandRun run = operator.run(2, "move --yes " + change);
         assertThat(run.text() + run.err())
-                .contains("refused (no-answer)", "failures.md#a-node-is-down")
+                .contains("refused (no-answer)", "docs/runbooks/node-down.md")
                 .doesNotContain("--apply");
     }
 }

@@ -41,13 +41,7 @@ class RestartEverythingRunbookTest {
         startFleet(replicas);
         runbook.awaitNext();
         routers.forEach(ServedRouter::close);
-        runbook.set(
-                        "SERVERS",
-                        NODES.stream()
-                                .map(id ->
-                                        "redis://127.0.0.1:" + fleet.server(id).port())
-                                .collect(Collectors.joining(" ")))
-                .runNext();
+        runbook.runNext();
         zooKeeper.kill(0);
 
         zooKeeper.restart(0);
@@ -122,7 +116,7 @@ class RestartEverythingRunbookTest {
 
     private void startRouters() throws IOException {
         routers = List.of(ServedRouter.start(fleet, store, ""), ServedRouter.start(fleet, store, ""));
-        runbook.set("ADMINS", admins());
+        runbook.setAdmins(admins());
     }
 
     private String admins() {

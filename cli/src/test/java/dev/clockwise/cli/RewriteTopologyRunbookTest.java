@@ -141,7 +141,7 @@ class RewriteTopologyRunbookTest {
 
     private ServedRouter startRouter() throws IOException {
         ServedRouter router = ServedRouter.start(fleet, store, "");
-        runbook.set("ADMINS", router.admin().url());
+        runbook.setAdmins(router.admin().url());
         return router;
     }
 

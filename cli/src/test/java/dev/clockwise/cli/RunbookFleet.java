@@ -78,7 +78,7 @@ record RunbookFleet(TestFleet fleet, String store, List<ServedRouter> routers) {
     }
 
     RunbookRun open(Runbook runbook) throws IOException {
-        return new RunbookRun(runbook, fleet.folder()).set("STORE", store).set("ADMINS", admins());
+        return new RunbookRun(runbook, fleet.folder()).set("STORE", store).setAdmins(admins());
     }
 
     Revision revision() {

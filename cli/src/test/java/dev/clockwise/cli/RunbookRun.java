@@ -23,7 +23,7 @@ final class RunbookRun {
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
     private static final String PREAMBLE =
             "set -euo pipefail\nclockwise() { \"$JAVA\" -Xmx256m -XX:TieredStopAtLevel=1 " + RunbookRun.class.getName()
-                    + " \"$@\"; }\n";
+                    + " \"$@\"; }\nserver_cli() { redis-cli -e -u \"$@\"; }\n";
 
     private final Deque<String> blocks = new ArrayDeque<>();
     private final ProcessBuilder shell;
@@ -48,6 +48,11 @@ final class RunbookRun {
     RunbookRun set(String variable, Object value) {
         shell.environment().put(variable, value.toString());
         return this;
+    }
+
+    /** Sets the routers that {@code status} queries, as comma-separated URLs. */
+    RunbookRun setAdmins(String urls) {
+        return set("ADMIN_OPTIONS", "--admin " + urls);
     }
 
     /** Runs the next block, asserts that all its commands succeed, and returns their output. */

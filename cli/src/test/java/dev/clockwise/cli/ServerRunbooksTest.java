@@ -35,13 +35,9 @@ class ServerRunbooksTest {
         RunbookFleet older = RunbookFleet.start(fleet, "file", oldReplicas);
         RunbookFleet younger = RunbookFleet.start(fleet.newFleet(), "file", newReplicas);
         String address = "redis://127.0.0.1:" + fleet.server("c").port();
-        RunbookRun runbook = younger.open(Runbook.REUSE_SERVER)
-                .set("OLD_STORE", older.store())
-                .set("OLD_NODE", "c")
-                .set("NODE", "d")
-                .set("ADDRESS", address);
+        RunbookRun runbook = younger.open(Runbook.REUSE_SERVER).set("NODE", "d").set("ADDRESS", address);
 
-        runbook.runNext();
+        older.run(0, "move --yes --remove c");
         until(() -> !fleet.callNode("c", "CLIENT LIST").contains("name=site"));
         String join = "move --yes --force --add d --address d=" + address;
         assertThat(younger.run(2, join).err())
@@ -54,9 +50,9 @@ class ServerRunbooksTest {
 
         assertThat(runbook.runNext()).contains("clockwise:fence").doesNotContainPattern("k\\d");
         runbook.runNext();
+        runbook.runNext();
         runbook.awaitNext();
         runbook.assertFinished();
-
         assertThat(fleet.callNode("c", "KEYS k*")).contains("k");
         older.run(0, "move --cancel");
         older.assertEveryKey("v");

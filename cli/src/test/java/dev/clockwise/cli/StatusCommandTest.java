@@ -95,7 +95,7 @@ class StatusCommandTest {
         direct.call("FLUSHALL");
         await().untilAsserted(() -> assertThat(CommandRun.expecting(1, "status").text())
                 .startsWith("DEGRADED: a has lost its data.")
-                .contains("100.0 % readable, 100.0 % writable", "failures.md#a-server-has-lost-its-data"));
+                .contains("100.0 % readable, 100.0 % writable", "docs/runbooks/server-returns-empty.md"));
         awaitLine(up, "has lost its data: the server was flushed directly");
 
         b.close();

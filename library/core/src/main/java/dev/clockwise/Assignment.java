@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * string that is {@linkplain Node#of valid as an id}. Items are returned in {@linkplain Node#ID_ORDER code point order}.
  *
  * <p>{@code assign} and {@code rebalance} give each worker its weighted share of the items, rounded down or up. Their
- * mapping is specified in {@code docs/formats/partitions-v1.md} and never changes. Computing it takes about O(items ×
+ * mapping is specified in {@code specs/formats/partitions-v1.md} and never changes. Computing it takes about O(items ×
  * workers) time. {@link #assignItems} and {@link #rebalanceItems} also balance sizes, and spread groups over zones and
  * workers:
  *
@@ -205,7 +205,7 @@ public final class Assignment {
      * force larger differences. Workers of weight 0 get nothing. Only the id, weight and zone of a node matter.
      *
      * <p>If no item has a size or a group, the mapping and bounds are those of {@code assign}. Any other mapping changes only in a
-     * major release. It typically takes O(items × log items) time. {@code docs/formats/sizes-and-groups.md} has the
+     * major release. It typically takes O(items × log items) time. {@code specs/formats/sizes-and-groups.md} has the
      * details.
      *
      * @throws IllegalArgumentException as for {@link #assign(Collection, Collection)}, if the sizes add up to more than

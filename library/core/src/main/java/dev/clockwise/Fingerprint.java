@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A 128-bit content hash of a topology that is identical on every machine: the first half of the SHA-256 of its fields.
  *
- * <p>The encoding is specified in {@code docs/formats/fingerprint-v1.md}. Immutable and thread-safe.
+ * <p>The encoding is specified in {@code specs/formats/fingerprint-v1.md}. Immutable and thread-safe.
  *
  * @param hex 32 lowercase hexadecimal digits
  */

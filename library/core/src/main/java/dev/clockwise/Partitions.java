@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * <p><b>An assignment is not a lock.</b> Workers learn of a change at different times, so two of them can briefly
  * process the same partition. Use a lease or a fencing token if that is unsafe.
  *
- * <p>The mapping is specified in {@code docs/formats/partitions-v1.md} and never changes. Computing it takes about
+ * <p>The mapping is specified in {@code specs/formats/partitions-v1.md} and never changes. Computing it takes about
  * O(partitions × workers) time and O(partitions + workers) memory. Immutable and thread-safe.
  */
 public final class Partitions {

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
-/** Checks the promises of {@code docs/formats/sizes-and-groups.md} on random workloads. */
+/** Checks the promises of {@code specs/formats/sizes-and-groups.md} on random workloads. */
 class AssignmentBoundsTest {
 
     @Test

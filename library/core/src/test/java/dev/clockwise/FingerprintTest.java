@@ -29,7 +29,7 @@ class FingerprintTest {
 
     @Nested
     class WorkedExample {
-        private static final String SPECIFICATION = ProjectFiles.read("docs/formats/fingerprint-v1.md");
+        private static final String SPECIFICATION = ProjectFiles.read("specs/formats/fingerprint-v1.md");
         private final Topology topology = TOPOLOGY.withReplicas(2).withEpoch(7);
 
         @Test

@@ -33,7 +33,7 @@ class GoldenMappingTest {
 
     static final String PROMISE = """
             The mapping of %s changed. A mapping is a promise: keys that are stored would not be found where they are. If \
-            the change is meant, it needs its reason in docs/design/architecture.md and a new format version beside the old one; \
+            the change is meant, it needs its reason in specs/design/architecture.md and a new format version beside the old one; \
             the old checksum stays with the old version. Otherwise mend the code, not this table.""";
 
     /** The kinds of rule. Each is tested with every hash. */

@@ -122,7 +122,7 @@ class ShardingTest {
         assertThat(placement.minus("a").minus("b").minus("c").owner("queue")).isEqualTo(Node.NONE);
     }
 
-    /** The expected value is computed from docs/formats/fingerprint-v1.md. */
+    /** The expected value is computed from specs/formats/fingerprint-v1.md. */
     @Test
     void theFingerprintMatchesItsSpecification() {
         Topology topology = Topology.of(new RendezvousRule(PositionHash.NATIVE), Node.of("a"))

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the fingerprint fields that are specific to dialects. */
 class DialectFingerprintTest {
 
-    /** The expected fields follow docs/formats/fingerprint-v1.md. */
+    /** The expected fields follow specs/formats/fingerprint-v1.md. */
     @Test
     void fingerprintCoversAttributesAndParameters() {
         Topology topology = Topology.of(

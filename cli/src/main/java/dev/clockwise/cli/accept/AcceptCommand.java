@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "  clockwise accept -t zk://zk-1/cache cache-2 --yes --json",
             "",
             "Exit codes: 0 if the server was accepted; 1 if that was not confirmed; 2 if it is impossible or failed."
-                    + " See docs/reference/server-identity.md."
+                    + " See docs/reference/router.md#server-identity."
         })
 public final class AcceptCommand implements Callable<Integer> {
 

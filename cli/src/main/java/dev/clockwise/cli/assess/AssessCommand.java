@@ -52,7 +52,7 @@ import picocli.CommandLine.Parameters;
             "  clockwise assess redis://10.0.0.1:6379 --out fleet",
             "  clockwise assess redis://10.0.0.1:6379 --log monitor.log.gz --out fleet",
             "",
-            "Exits with 1 if no prefix is safe to shard, a chosen one is unsafe or matches no key, or a sampled command is unsupported. See docs/reference/assess.md."
+            "Exits with 1 if no prefix is safe to shard, a chosen one is unsafe or matches no key, or a sampled command is unsupported. See docs/reference/choosing-keys.md#assessment."
         })
 public final class AssessCommand extends ReportCommand {
 

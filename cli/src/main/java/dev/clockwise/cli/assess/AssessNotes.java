@@ -66,7 +66,8 @@ final class AssessNotes {
                     + (report.choice() == null ? "all keys stay together" : "nothing was checked")
                     + ": assess again while the applications are busy.");
         } else if (report.choice() == null && report.safeRows().findAny().isEmpty()) {
-            notes.add("No prefix is known to be safe, so added nodes would stay empty: see docs/reference/assess.md.");
+            notes.add(
+                    "No prefix is known to be safe, so added nodes would stay empty: see docs/reference/choosing-keys.md#assessment.");
         }
         if (report.sample().keys() > 0 && report.sample().bytes() == 0) {
             notes.add("The server denies MEMORY USAGE, so sizes are unknown.");
@@ -100,7 +101,7 @@ final class AssessNotes {
                             + " clients can see it half applied, and a node failure can leave it so.");
         }
         notes.add(
-                "A sample can miss rare commands, such as those of a nightly job. A router with one node records them: see docs/reference/rehearsal.md.");
+                "A sample can miss rare commands, such as those of a nightly job. A router with one node records them: see docs/reference/choosing-keys.md#rehearsal.");
         return notes;
     }
 

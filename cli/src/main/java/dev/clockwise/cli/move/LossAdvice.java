@@ -5,6 +5,7 @@ import dev.clockwise.cli.options.NodeCredentialOptions;
 import dev.clockwise.cli.options.TopologyLocation;
 import dev.clockwise.mover.move.LossReport;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,8 @@ final class LossAdvice {
         if (report != null && report.isCounted() && report.counts().isEmpty()) {
             lines.add("  the old owners have no originals of the affected keys");
         }
-        lines.add("Do not delete anything yet. For the recovery steps, see the section "
-                + "\"A new server has lost its keys\" in docs/guides/failures.md.");
+        lines.add("Do not delete anything yet. For the recovery steps, see the section " + Runbook.NEW_SERVER_LOST_KEYS
+                + ".");
         if (report == null || !report.isCounted()) {
             lines.add("When all servers answer, this command compares them, and deletes nothing after a loss: "
                     + MoveCommandLine.of(location, credentials, "--cancel"));

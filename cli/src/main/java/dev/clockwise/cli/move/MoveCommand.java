@@ -42,6 +42,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.document.ShardingFormat;
 import dev.clockwise.topology.internal.text.Durations;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -382,7 +383,7 @@ public final class MoveCommand implements Callable<Integer> {
                 || before.revision().state() != Revision.State.PLAIN
                 || removed.stream().anyMatch(node -> NodeAddress.of(node).sentinelAddress() != null)
                 || ChangePlan.of(before, after, terminal).warning() != null) {
-            return ". For a node that is down, see docs/guides/failures.md#a-node-is-down";
+            return ". For a node that is down, see " + Runbook.NODE_DOWN;
         }
         String change = removed.stream()
                 .map(node -> "--remove " + Formatting.shellQuote(node.id()))

@@ -68,10 +68,10 @@ public final class AskOption {
             terminal.printErr(
                     applied
                             ? "note: the change has been applied, so these stale values are being served:"
-                                    + " see docs/reference/audit.md"
+                                    + " see docs/reference/moves.md#stray-keys"
                             : "note: if the current owners have lost these keys, do not delete the values,"
                                     + " because they are the only copies. Otherwise, run clockwise audit --remove"
-                                    + " before the change, and empty any server that you add (docs/reference/audit.md)");
+                                    + " before the change, and empty any server that you add (docs/reference/moves.md#stray-keys)");
         }
         if (!staleValues.unchecked().isEmpty()) {
             terminal.printErr(

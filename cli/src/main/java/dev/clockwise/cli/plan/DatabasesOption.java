@@ -13,7 +13,7 @@ public final class DatabasesOption {
             names = "--databases",
             paramLabel = "N",
             description =
-                    "Serve the Redis databases 0 to N-1. Only clockwise move can lower the count. See docs/reference/databases.md.")
+                    "Serve the Redis databases 0 to N-1. Only clockwise move can lower the count. See docs/reference/router.md#databases.")
     private @Nullable String databases;
 
     public boolean isGiven() {

@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
             "  clockwise recover -t zk://zk-1/cache --yes --json",
             "",
             "Exit codes: 0 if all nodes are in sync; 1 if the recovery was not confirmed or needs --force; 2 if it is"
-                    + " impossible or failed. See docs/guides/failures.md."
+                    + " impossible or failed. See docs/runbooks/all-copies-lost.md."
         })
 public final class RecoverCommand implements Callable<Integer> {
 

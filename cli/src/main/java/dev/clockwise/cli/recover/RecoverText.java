@@ -12,6 +12,7 @@ import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.document.KeyShares;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Runbook;
 
 /** Prints the expected data loss and the outcome of a recovery as text. */
 final class RecoverText {
@@ -69,10 +70,10 @@ final class RecoverText {
         if (loss.onlyCopies() > 0) {
             terminal.println(
                     Styled.boldWarning(Formatting.plural(loss.onlyCopies(), "stored key") + " would be lost"),
-                    ", because the chosen nodes lack them. That is normal for a cache that evicts, or for snapshots taken during writes. If the snapshots predate a move, restore them with the topology of their time instead: see docs/guides/upgrade-and-backup.md#a-whole-fleet.");
+                    ", because the chosen nodes lack them. That is normal for a cache that evicts, or for snapshots taken during writes. If the snapshots predate a move, restore them with the topology of their time instead: see docs/guides/backup.md#a-whole-fleet.");
         } else if (loss.gone() > 0) {
             terminal.println("If an empty node has a snapshot or an append-only file that it did not load, do not"
-                    + " confirm yet: see docs/guides/failures.md#all-copies-of-some-keys-are-lost.");
+                    + " confirm yet: see " + Runbook.ALL_COPIES_LOST + ".");
         }
         if (current.next().isPresent()) {
             terminal.println("Recovery cancels the move in progress.");

@@ -39,7 +39,7 @@ final class RehearsalText {
         }
         if (failures.stream().anyMatch(failure -> !failure.resolvable())) {
             terminal.println(
-                    "Unsharding a prefix does not help every command: see docs/reference/rehearsal.md#remedies");
+                    "Unsharding a prefix does not help every command: see docs/reference/choosing-keys.md#rehearsal");
         }
     }
 

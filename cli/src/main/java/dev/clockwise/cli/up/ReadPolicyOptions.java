@@ -12,7 +12,7 @@ final class ReadPolicyOptions {
             names = "--read-from",
             paramLabel = "POLICY",
             description =
-                    "Servers that serve reads: primary (default), replica, any (primary or replica), or zone (those in the router's zone). See docs/reference/replica-reads.md.")
+                    "Servers that serve reads: primary (default), replica, any (primary or replica), or zone (those in the router's zone). See docs/guides/choosing-a-backend.md#replica-reads.")
     private @Nullable String from;
 
     @Option(

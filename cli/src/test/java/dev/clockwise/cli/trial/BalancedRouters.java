@@ -60,7 +60,7 @@ final class BalancedRouters {
         routers.forEach(this::addWhenReady);
     }
 
-    /** Follows "Upgrade the routers" in docs/guides/upgrade-and-backup.md. */
+    /** Follows "Upgrade the routers" in docs/guides/upgrade.md. */
     void restartInTurn() throws IOException, InterruptedException {
         for (Router router : routers) {
             ChildProcess process = router.process();

@@ -39,10 +39,10 @@ final class FrameworkFixture implements AutoCloseable {
 
     /**
      * Starts the servers and the router with exactly the given settings. Asserts that the framework's row in
-     * docs/reference/frameworks.md lists each of them.
+     * docs/reference/choosing-keys.md lists each of them.
      */
     void start(String framework, String... settings) throws Exception {
-        String documentedRow = Files.readAllLines(Path.of("../docs/reference/frameworks.md")).stream()
+        String documentedRow = Files.readAllLines(Path.of("../docs/reference/choosing-keys.md")).stream()
                 .filter(line -> line.startsWith("| " + framework + " |"))
                 .findFirst()
                 .orElseThrow();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs real client frameworks during a move, with the settings that docs/reference/frameworks.md recommends.
+ * Runs real client frameworks during a move, with the settings that docs/reference/choosing-keys.md recommends.
  *
  * <p>The workloads are scripts in this package's resources. For each line on standard input, a script runs one round of
  * checked operations and prints "ok". It exits if a check fails.

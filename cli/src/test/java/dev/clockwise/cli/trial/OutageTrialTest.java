@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks that workers and subscribers with stock settings survive outages behind a router as they do on one Redis, and that
- * "Restarts and outages" in docs/reference/frameworks.md has the outcomes.
+ * "Restarts and outages" in docs/reference/choosing-keys.md has the outcomes.
  */
 @Tag("long")
 class OutageTrialTest {
@@ -106,7 +106,7 @@ class OutageTrialTest {
     }
 
     private static void assertDocumented(String column, OutageScenarios run) throws IOException {
-        List<List<String>> table = Files.readAllLines(Generated.path("docs/reference/frameworks.md")).stream()
+        List<List<String>> table = Files.readAllLines(Generated.path("docs/reference/choosing-keys.md")).stream()
                 .dropWhile(line -> !line.equals("## Restarts and outages"))
                 .dropWhile(line -> !line.startsWith("|"))
                 .takeWhile(line -> line.startsWith("|"))

@@ -31,7 +31,7 @@ import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDestroyedEvent;
 
 /**
- * Runs Spring Session with its defaults during a move, with the settings that docs/reference/frameworks.md recommends.
+ * Runs Spring Session with its defaults during a move, with the settings that docs/reference/choosing-keys.md recommends.
  */
 @Tag("long")
 class SpringTrialTest {
@@ -151,7 +151,7 @@ class SpringTrialTest {
                 // One login can succeed by chance, if the old and new session ids share a slot, so try many.
                 assertThatThrownBy(() -> anonymousIds.forEach(unused -> logIn(sessions, "ada")))
                         .rootCause()
-                        .hasMessageContainingAll("CROSSNODE", "docs/reference/frameworks.md");
+                        .hasMessageContainingAll("CROSSNODE", "docs/reference/choosing-keys.md");
 
                 fixture.moveWhileRunning(
                         () -> assertThat(anonymousIds).allMatch(id -> sessions.findById(id) != null),

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /**
  * A nonlinear permutation of hash values, selected by a name. Being a permutation, it keeps exact shares exact even for
  * a 16-bit hash. Prepending the name to keys would not work for a linear hash such as a CRC. Specified in
- * {@code docs/formats/topology-v1.md}. Immutable and thread-safe.
+ * {@code specs/formats/topology-v1.md}. Immutable and thread-safe.
  */
 final class Salt {
 

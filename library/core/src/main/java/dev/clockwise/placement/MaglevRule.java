@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * leaves entries unused.
  *
  * <p>Lookups are O(1), each entry uses 2 bytes, and building takes expected O(table × log(table × nodes)) time.
- * Immutable and thread-safe. Specified in {@code docs/formats/maglev-v1.md}. See Eisenbud et al., "Maglev: A Fast and
+ * Immutable and thread-safe. Specified in {@code specs/formats/maglev-v1.md}. See Eisenbud et al., "Maglev: A Fast and
  * Reliable Software Network Load Balancer", NSDI 2016, section 3.4.
  *
  * @param keyHash maps keys to positions; XXH3-64 by default

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * error. Any change of nodes or weights moves the minimum number of keys. A lookup scores every node, so this rule
  * suits small topologies; {@link SlotsRule} precomputes the results. Immutable and thread-safe.
  *
- * <p>Specified in {@code docs/formats/slots-v1.md}. See Thaler and Ravishankar, IEEE/ACM ToN 1998, DOI
+ * <p>Specified in {@code specs/formats/slots-v1.md}. See Thaler and Ravishankar, IEEE/ACM ToN 1998, DOI
  * 10.1109/90.663936.
  *
  * @param keyHash maps keys to positions in a space of at most 2^64; XXH3-64 by default

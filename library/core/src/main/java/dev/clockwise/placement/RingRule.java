@@ -149,7 +149,7 @@ public record RingRule(PositionHash keyHash, PointRule pointRule, Boundary bound
         return withPointRule(new LabeledPoints(pointHash(), pointsPerLabel(), label, points(), count()));
     }
 
-    /** Returns a copy with the given label template. {@code docs/formats/topology-v1.md} lists the placeholders. */
+    /** Returns a copy with the given label template. {@code specs/formats/topology-v1.md} lists the placeholders. */
     public RingRule withLabel(String template) {
         return withLabel(LabelTemplate.parse(template));
     }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lookups are O(1), and each slot uses 2 bytes. Building takes O(slots × nodes). Adding a node takes O(slots), and
  * removing one takes O(its slots × nodes). Short preference lists are cached. Immutable and
- * thread-safe. Specified in {@code docs/formats/slots-v1.md}.
+ * thread-safe. Specified in {@code specs/formats/slots-v1.md}.
  *
  * @param keyHash maps keys to positions
  * @param bits the number of position bits that select the slot

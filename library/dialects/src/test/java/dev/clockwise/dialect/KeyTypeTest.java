@@ -139,7 +139,7 @@ class KeyTypeTest {
         });
     }
 
-    /** The expected fields follow docs/formats/fingerprint-v1.md. */
+    /** The expected fields follow specs/formats/fingerprint-v1.md. */
     @Test
     void binaryTypeIsInTheNameOfTheKeyHash() {
         assertThat(topology("guava keyType=long").rule().canonical())

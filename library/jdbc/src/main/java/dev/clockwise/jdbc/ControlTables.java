@@ -9,7 +9,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Defines and initializes the control tables of a database. {@code docs/formats/sql-shards-v1.md} specifies them. */
+/** Defines and initializes the control tables of a database. {@code specs/formats/sql-shards-v1.md} specifies them. */
 final class ControlTables {
 
     static final int FORMAT = 1;

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * One attempt to move a batch of slots from their owner to another shard. If it fails or its process dies at any point,
- * {@link IncomingSlots#settle} leaves each slot with one owner. {@code docs/formats/sql-shards-v1.md} has the steps, and
+ * {@link IncomingSlots#settle} leaves each slot with one owner. {@code specs/formats/sql-shards-v1.md} has the steps, and
  * {@code HandoverModelTest} checks them. Not thread-safe.
  */
 final class Handover {

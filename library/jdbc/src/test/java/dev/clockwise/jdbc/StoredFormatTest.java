@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Opens databases that were written directly from {@code docs/formats/sql-shards-v1.md}. This SQL must never change. */
+/** Opens databases that were written directly from {@code specs/formats/sql-shards-v1.md}. This SQL must never change. */
 @Tag("long")
 class StoredFormatTest {
 

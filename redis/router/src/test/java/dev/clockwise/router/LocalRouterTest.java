@@ -136,7 +136,7 @@ class LocalRouterTest {
         }
         assertThat(client.call("RENAME bull:20 other"))
                 .startsWith("-CROSSNODE")
-                .contains("docs/reference/frameworks.md");
+                .contains("docs/reference/choosing-keys.md");
     }
 
     @Test
@@ -182,7 +182,7 @@ class LocalRouterTest {
         assertThat(client.call("WATCH " + keyOnNode0) + client.call("MULTI")).isEqualTo(OK + OK);
         assertThat(client.call("SET " + keyOnNode1 + " 1"))
                 .startsWith("-CROSSNODE")
-                .contains("transaction=False", "docs/reference/frameworks.md");
+                .contains("transaction=False", "docs/reference/choosing-keys.md");
         assertThat(client.call("EXEC")).startsWith("-EXECABORT");
         assertThat(client.call("MULTI") + client.call("SET " + keyOnNode0 + " 1"))
                 .isEqualTo(OK + "+QUEUED\r\n");

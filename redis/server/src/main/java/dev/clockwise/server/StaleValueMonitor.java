@@ -98,8 +98,10 @@ public final class StaleValueMonitor {
         long epoch = after.topology().epoch();
         staleValues
                 .found()
-                .forEach(affectedNode ->
-                        LOG.warn("topology epoch {}: {}; see docs/reference/audit.md", epoch, affectedNode.describe()));
+                .forEach(affectedNode -> LOG.warn(
+                        "topology epoch {}: {}; see docs/reference/moves.md#stray-keys",
+                        epoch,
+                        affectedNode.describe()));
         if (!staleValues.unchecked().isEmpty()) {
             LOG.info(
                     "topology epoch {}: could not check these nodes for stale values: {}",

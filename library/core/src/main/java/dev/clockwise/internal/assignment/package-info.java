@@ -1,5 +1,5 @@
 /**
- * Assigns items that have sizes or groups, within the bounds of {@code docs/formats/sizes-and-groups.md}. Start with
+ * Assigns items that have sizes or groups, within the bounds of {@code specs/formats/sizes-and-groups.md}. Start with
  * {@link dev.clockwise.internal.assignment.ItemAssignor}, which has two steps:
  *
  * <ol>

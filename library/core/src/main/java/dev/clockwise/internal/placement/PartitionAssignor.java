@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the mapping of {@code docs/formats/partitions-v1.md}: it visits pairs of a partition and a worker in
+ * Computes the mapping of {@code specs/formats/partitions-v1.md}: it visits pairs of a partition and a worker in
  * rendezvous order, and accepts a pair if the partition is unassigned and the worker has capacity.
  *
  * <p>Only the best pair of each partition is queued. That is equivalent to sorting all pairs, because a full worker

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MaglevVectorsTest {
 
     private static final Vectors VECTORS = Vectors.of("maglev-v1");
-    private static final String SPECIFICATION = ProjectFiles.read("docs/formats/maglev-v1.md");
+    private static final String SPECIFICATION = ProjectFiles.read("specs/formats/maglev-v1.md");
 
     private static Placement placement(Object vector) {
         return Placement.of(Topology.of(MaglevRule.ofTable(number(vector, "table")), nodes(vector)));

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RingVectorsTest {
 
     private static final Vectors VECTORS = Vectors.of("ring-v1");
-    private static final String SPECIFICATION = ProjectFiles.read("docs/formats/ring-v1.md");
+    private static final String SPECIFICATION = ProjectFiles.read("specs/formats/ring-v1.md");
 
     private static Position position(String hex) {
         assertThat(hex).matches("[0-9a-f]{16}");

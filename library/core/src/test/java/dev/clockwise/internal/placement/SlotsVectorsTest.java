@@ -108,7 +108,7 @@ class SlotsVectorsTest {
 
     @Test
     void theSpecificationQuotesItsVectors() {
-        String specification = ProjectFiles.read("docs/formats/slots-v1.md");
+        String specification = ProjectFiles.read("specs/formats/slots-v1.md");
         assertThat(specification)
                 .contains("| 3 | 63 · 2^48 − 164652306267094 |")
                 .contains("9e3779b97f4a7c15")

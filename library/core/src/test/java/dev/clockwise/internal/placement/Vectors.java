@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /** Reads the published test vectors of a format. */
 record Vectors(Map<String, Object> members) {
 
-    /** Loads {@code docs/formats/NAME-vectors.json}. */
+    /** Loads {@code specs/formats/NAME-vectors.json}. */
     static Vectors of(String name) {
-        return new Vectors(Json.object(ProjectFiles.read("docs/formats/" + name + "-vectors.json")));
+        return new Vectors(Json.object(ProjectFiles.read("specs/formats/" + name + "-vectors.json")));
     }
 
     Stream<Object> list(String name) {

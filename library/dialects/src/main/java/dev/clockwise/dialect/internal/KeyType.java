@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * <p>Any other key is taken as already serialized if it has the length of the binary form. Otherwise, it is replaced by a
  * value made from its XXH3 hash. That keeps lookups total, and lets
  * sample keys such as {@code user:1} stand for random values when placements are compared. Specified in
- * {@code docs/formats/topology-v1.md}. Thread-safe.
+ * {@code specs/formats/topology-v1.md}. Thread-safe.
  */
 public enum KeyType {
     /** Any bytes, which are hashed as they are. */

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 
 /**
  * Reads and writes topology documents in YAML or JSON. Version 1 of the format is specified in
- * {@code docs/formats/topology-v1.md}.
+ * {@code specs/formats/topology-v1.md}.
  *
  * <p>Parsing is strict: unknown, duplicate, ambiguous or out-of-range fields, and nodes that cannot be placed, are
  * reported with their line number. Documents round-trip: parsing a written document gives an equal topology, and

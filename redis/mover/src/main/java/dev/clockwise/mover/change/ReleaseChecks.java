@@ -97,7 +97,7 @@ final class ReleaseChecks {
         return List.of(Problem.found(
                 "router " + Formatting.list(others, MAX_LISTED) + " runs another release than this command ("
                         + Release.CURRENT + ")",
-                "finish the upgrade first (docs/guides/upgrade-and-backup.md)"));
+                "finish the upgrade first (docs/guides/upgrade.md)"));
     }
 
     private static List<Problem> rejectedDocument(Change change, Routers routers) {

@@ -131,7 +131,7 @@ public final class Copier implements AutoCloseable {
         this.sources = new CopySources(shared, sources);
     }
 
-    /** Starts tracking writes and copies each key once, big keys last (rule M4 in docs/design/resharding.md). */
+    /** Starts tracking writes and copies each key once, big keys last (rule M4 in specs/design/resharding.md). */
     public CompletableFuture<Void> copy() {
         return runStep(() -> concurrently(sources.servers(), SourceServer::open)
                 .thenCompose(unused -> {

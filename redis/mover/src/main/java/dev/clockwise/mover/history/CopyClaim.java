@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Marks the keys in a Redis Cluster as one fleet's unfinished copy, which a mover of that fleet may delete (rule I4 in
- * docs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
+ * specs/design/resharding.md). It is stored in the cluster as {@code copy-of FLEET VERSION}.
  *
  * <p>An {@code allkeys-*} policy may evict that key, so the claim is also recorded as a comment in the script cache, which is not
  * subject to eviction. A script cannot be deleted, so a second script revokes it and all earlier claims. On a

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The additional steps of a move whose target is a Redis Cluster (rules I3 to I8 in docs/design/resharding.md). */
+/** The additional steps of a move whose target is a Redis Cluster (rules I3 to I8 in specs/design/resharding.md). */
 final class ClusterSteps {
     private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);

@@ -43,7 +43,7 @@ final class Cutover {
     }
 
     /**
-     * Publishes the start of an attempt (rule M1 in docs/design/resharding.md). On a retry, the backoff comes after the
+     * Publishes the start of an attempt (rule M1 in specs/design/resharding.md). On a retry, the backoff comes after the
      * publish, because publishing ends any hold left by the previous attempt.
      */
     static Revision begin(MoveJob job, Revision copying) {

@@ -149,7 +149,7 @@ final class FenceBarrier {
         return clients.stream().map(Client::name).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Raises the targets' fences and kills the connections of older movers (rule M2 in docs/design/resharding.md). */
+    /** Raises the targets' fences and kills the connections of older movers (rule M2 in specs/design/resharding.md). */
     void fenceOldMovers(long version) {
         raiseFences(servers.targets(), version);
         killOldMovers(servers.targets(), version);

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Deletes the keys that a move has left on servers that do not own them: the originals after a cutover, or the copies
- * after a cancel. It runs only while no move is in progress (rule M9 in docs/design/resharding.md).
+ * after a cancel. It runs only while no move is in progress (rule M9 in specs/design/resharding.md).
  *
  * <p>A cleaned server's fence (its minimum topology version) is raised above the move's versions, so that a later mover
  * can detect unfinished cleanup. If deleting might be unsafe, the keys are kept and a {@link MoveException} explains

@@ -84,7 +84,7 @@ final class Move implements Cutover.Copy {
 
     /**
      * Runs one attempt, and returns after the cutover. The attempt first publishes its start, and opens its connections
-     * with that version (rule M1 in docs/design/resharding.md).
+     * with that version (rule M1 in specs/design/resharding.md).
      */
     static KnownKeys runAttempt(MoveJob job, Revision current, MovingKeys requested) {
         job.stats().beginStep(Step.BEGIN);

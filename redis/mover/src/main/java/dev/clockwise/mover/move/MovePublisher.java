@@ -100,7 +100,7 @@ final class MovePublisher {
         return pauseLimit;
     }
 
-    /** Publishes the new topology (rule M8 in docs/design/resharding.md). */
+    /** Publishes the new topology (rule M8 in specs/design/resharding.md). */
     void publishCutover() {
         pauseLimit.reset(); // a cutover with an unknown outcome must not be followed by a release
         holdRevision = lastPublished();

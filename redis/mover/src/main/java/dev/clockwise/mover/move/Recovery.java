@@ -16,6 +16,7 @@ import dev.clockwise.topology.internal.document.KeyShares;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Outage;
 import dev.clockwise.topology.internal.document.Replication;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +93,7 @@ final class Recovery {
                         failure.getMessage() + "; a recovery needs every node, and this one may have the last copy of"
                                 + " some keys: check the network and the TLS options, and start the server if it has"
                                 + " stopped, with its data files; do not restart or replace a running server; if it is"
-                                + " permanently lost, see docs/guides/failures.md#all-copies-of-some-keys-are-lost");
+                                + " permanently lost, see " + Runbook.ALL_COPIES_LOST);
             });
             servers.requireDistinctPrimaries(Set.of());
             return plan(current, replicationState, servers);

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One attempt to move keys that are replicated before or after the move (rule K14 in docs/design/replication.md).
+ * One attempt to move keys that are replicated before or after the move (rule K14 in specs/design/replication.md).
  * Routers also replicate each write to the key's new servers, so one resync and one cutover suffice. Any failure throws
  * {@link MoveException}, and the {@link Mover} starts over.
  */

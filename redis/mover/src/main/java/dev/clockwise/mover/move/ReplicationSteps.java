@@ -63,7 +63,7 @@ final class ReplicationSteps {
     }
 
     /**
-     * Copies the keys that new or joining replicas lack (rule K12 in docs/design/replication.md). Fails if the topology
+     * Copies the keys that new or joining replicas lack (rule K12 in specs/design/replication.md). Fails if the topology
      * changes in the meantime.
      */
     void resync(Membership membership, Resync.OnLoss onLoss) {

@@ -62,7 +62,7 @@ public final class ColocationCheck {
                     PreflightFinding.Level.WARNING,
                     "one-node",
                     "with more than one node, commands and scripts that combine sharded keys fail with CROSSNODE:"
-                            + " see docs/reference/rehearsal.md#what-a-rehearsal-cannot-see"));
+                            + " see docs/reference/choosing-keys.md#rehearsal"));
         }
         return findings;
     }

@@ -14,6 +14,7 @@ import dev.clockwise.router.internal.fence.Fence;
 import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class OnlyCopyCheck {
 
-    private static final String SEE_GUIDE = "see \"A new server has lost its keys\" in docs/guides/failures.md";
+    private static final String SEE_GUIDE = "see " + Runbook.NEW_SERVER_LOST_KEYS;
 
     private final String storeName;
     private final MoveHistory history;

@@ -42,7 +42,7 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
     private static final int MAX_LISTED = 3;
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final String NOT_REHEARSED = "not-rehearsed";
-    private static final String DOC_HINT = "see docs/reference/rehearsal.md";
+    private static final String DOC_HINT = "see docs/reference/choosing-keys.md#rehearsal";
 
     /** Reads the records, if the fleet has one node. Otherwise, only the topologies are compared. */
     public static RehearsalCheck of(Revision current, Topology target, UnaryOperator<NodeOptions> options) {

@@ -165,7 +165,7 @@ final class ReplicaChecks {
                 "growing-keys",
                 "a queue or other collection that grows beyond replication.largestKey (1 MiB unless set, about 2,600"
                         + " jobs of 400 bytes) rejects new entries with KEYTOOLARGE: cap its length, raise that limit,"
-                        + " or use Redis replicas instead (docs/reference/sentinel.md)");
+                        + " or use Redis replicas instead (docs/guides/choosing-a-backend.md#sentinel)");
     }
 
     private void checkEviction(List<ServerFacts> targets) {

@@ -36,7 +36,7 @@ record StrayKeys(KeyCensus<Origin> census, int highestDatabase) {
 
     /** What to do about only copies. */
     static final String REMEDY = "list them with clockwise audit, and first copy those that you need to their current"
-            + " owners (docs/reference/audit.md#copying-a-key-to-its-owner)";
+            + " owners (docs/reference/moves.md#copying-a-key-to-its-owner)";
 
     /** What is known about a key. */
     enum Origin {

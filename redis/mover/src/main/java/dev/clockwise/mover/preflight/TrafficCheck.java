@@ -225,7 +225,7 @@ public final class TrafficCheck {
             }
         });
         String remedy =
-                ": keep these keys unsharded (--unshard PREFIX), or give them a common hash tag; see docs/reference/assess.md";
+                ": keep these keys unsharded (--unshard PREFIX), or give them a common hash tag; see docs/reference/choosing-keys.md#assessment";
         List<PreflightFinding> findings = new ArrayList<>();
         findings.addAll(
                 report(RISK, "traffic", " runs ", failing, ", which would fail or miss keys on other nodes" + remedy));

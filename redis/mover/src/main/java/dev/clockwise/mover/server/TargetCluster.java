@@ -150,7 +150,7 @@ public final class TargetCluster {
         }
     }
 
-    /** Fails if a primary has changed since this snapshot (rule I7 in docs/design/resharding.md). */
+    /** Fails if a primary has changed since this snapshot (rule I7 in specs/design/resharding.md). */
     public CompletableFuture<Void> verifyUnchanged(AsyncNodeClient primary) {
         String server = primary.node().id();
         return readState(primary)

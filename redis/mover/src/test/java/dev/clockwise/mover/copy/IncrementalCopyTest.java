@@ -66,13 +66,14 @@ class IncrementalCopyTest extends TwoServers {
         writeDuring(copier.catchUp(), random, commands);
         writeDuring(copier.finish(), random, commands);
         writeDuring(copier.catchUp(), random, commands);
+        boolean isComplete = copier.finish().join();
 
-        assertThat(copier.finish().join()).isTrue();
-        assertEqualServers();
         assertThat(BigKey.findAmong(nodes.newClient(from), List.of(command("h", "s", "z")))
                         .join())
                 .hasSize(3)
                 .allSatisfy(bigKey -> assertThat(copier.fullCopyReason(bigKey)).isEmpty());
+        assertThat(isComplete).isTrue();
+        assertEqualServers();
         copier.compare().join();
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <i>take</i> reads keys and a sequence number from the primary, and a <i>put</i> writes them to a replica. A
  * <i>guard</i> is the sequence number of a key's last put. A replica that has dropped its guards rejects all sequence
- * numbers up to its <i>floor</i>. See {@code docs/design/replication.md}.
+ * numbers up to its <i>floor</i>. See {@code specs/design/replication.md}.
  */
 final class ModelScript {
     static final String STATE = ReservedKeys.REPLICATION;

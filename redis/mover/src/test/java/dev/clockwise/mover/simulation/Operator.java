@@ -126,7 +126,7 @@ final class Operator {
 
     /**
      * Empties each server that the routers reject for unexpected data, so that it is resynced. This applies only to the
-     * cases in docs/reference/server-identity.md; any other rejection remains, and fails the run.
+     * cases in docs/reference/router.md#server-identity; any other rejection remains, and fails the run.
      */
     void emptyUnrecognizedServers(Topology topologyOfSnapshots) {
         deployment.routers.stream()

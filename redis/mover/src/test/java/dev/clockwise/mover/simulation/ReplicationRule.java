@@ -5,7 +5,7 @@ package dev.clockwise.mover.simulation;
  * without it. The names match the model checker's, which lacks HINT_COUNT and EXPIRY.
  *
  * <p>A <i>take</i> reads written keys from the primary, and a <i>put</i> writes them to a replica. The rule numbers
- * refer to {@code docs/design/replication.md}.
+ * refer to {@code specs/design/replication.md}.
  */
 enum ReplicationRule {
     /** A server that has restarted or been flushed is treated as down (K1). */

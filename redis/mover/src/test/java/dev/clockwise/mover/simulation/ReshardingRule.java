@@ -2,7 +2,7 @@ package dev.clockwise.mover.simulation;
 
 /**
  * The resharding rules that {@link ReshardingRuleDisabler} can disable, each with the scenario most likely to fail
- * without it. The names match the model checker's, and the numbers refer to {@code docs/design/resharding.md}.
+ * without it. The names match the model checker's, and the numbers refer to {@code specs/design/resharding.md}.
  *
  * <p>S stands for source and T for target. To <i>seal</i> a server is to raise its fence and then kill its outdated
  * connections.

@@ -181,8 +181,9 @@ class AdminPageTest {
 
     @Test
     void everyFieldIsDescribed() throws Exception {
-        String document =
-                Files.readString(Path.of("README.md")) + Files.readString(Path.of("../../docs/reference/admin-api.md"));
+        String document = Files.readString(Path.of("README.md"))
+                + Files.readString(Path.of("../../docs/reference/admin-api.md"))
+                + Files.readString(Path.of("../../specs/formats/reports.md"));
         for (String path : List.of(
                 "/page/keys",
                 "/page/frame",

@@ -4,7 +4,7 @@
  *
  * <p>A new hash needs a constant in {@code DialectHashes}, an independent implementation in the tests'
  * {@code DialectHashOracles}, two checksums in {@code DialectHashPlacementTest} and a row in
- * {@code docs/formats/topology-v1.md}.
+ * {@code specs/formats/topology-v1.md}.
  */
 @NullMarked
 package dev.clockwise.dialect.internal.hash;

@@ -58,7 +58,7 @@ class LargestDocumentTest {
                 .hasSize(1000)
                 .allMatch(node -> node.points().size() == 64);
         String documentedSize = String.format(Locale.ROOT, "%,d bytes in %s", document.length, format);
-        assertThat(Files.readAllLines(Path.of("..", "..", "docs", "formats", "topology-v1.md")))
+        assertThat(Files.readAllLines(Path.of("..", "..", "specs", "formats", "topology-v1.md")))
                 .as("the specification states %s", documentedSize)
                 .filteredOn(line -> line.contains(documentedSize))
                 .isNotEmpty();

@@ -63,7 +63,7 @@ class ReplicationFormatTest {
 
     @Test
     void documentedExampleIsValidAndRoundTrips() throws IOException {
-        String page = Files.readString(Path.of("..", "..", "docs", "formats", "topology-v1.md"));
+        String page = Files.readString(Path.of("..", "..", "specs", "formats", "topology-v1.md"));
         String example = page.substring(page.indexOf("## Replication")).split("```(yaml\n)?", -1)[1];
 
         assertThat(parse(example).replicationFits()).isTrue();

@@ -25,7 +25,7 @@ class RevisionTest {
     @ParameterizedTest
     @EnumSource
     void eachExampleOfTheFormatCanBeTheNextTopology(DocumentFormat format) throws IOException {
-        String page = Files.readString(Path.of("..", "..", "docs", "formats", "topology-v1.md"));
+        String page = Files.readString(Path.of("..", "..", "specs", "formats", "topology-v1.md"));
         List<MatchResult> examples = Pattern.compile("(?ms)^```yaml\n(.*?)^```")
                 .matcher(page)
                 .results()

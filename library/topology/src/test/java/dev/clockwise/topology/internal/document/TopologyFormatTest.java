@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Verifies the examples and error messages in the topology format specification. */
 class TopologyFormatTest {
 
-    private static final Path FORMAT = Path.of("..", "..", "docs", "formats", "topology-v1.md");
+    private static final Path FORMAT = Path.of("..", "..", "specs", "formats", "topology-v1.md");
 
     private static List<String> blocks(String language) throws IOException {
         return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```")

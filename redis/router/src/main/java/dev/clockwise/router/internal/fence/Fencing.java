@@ -74,7 +74,7 @@ public final class Fencing implements Handshake.Step {
         FenceCheck.enforce(this, handshake);
     }
 
-    /** Returns the step for a mover's connection to a Redis Cluster member, which has no fence. The step reads the store after the server has recorded the connection's name (rule I2 in docs/design/resharding.md). */
+    /** Returns the step for a mover's connection to a Redis Cluster member, which has no fence. The step reads the store after the server has recorded the connection's name (rule I2 in specs/design/resharding.md). */
     public Handshake.Step againstStore() {
         return handshake -> {
             CompletableFuture<?> unused = handshake

@@ -7,6 +7,7 @@ import dev.clockwise.router.internal.fence.ReservedHashes;
 import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.node.NodeClient;
+import dev.clockwise.topology.internal.text.Runbook;
 import dev.clockwise.wire.internal.reply.ClientEntry;
 import dev.clockwise.wire.internal.reply.EvictionScope;
 import dev.clockwise.wire.internal.reply.InfoReply;
@@ -40,9 +41,6 @@ public final class DataLossDetector {
 
     /** How long a loss is a health problem. */
     public static final Duration REPORT_DURATION = Duration.ofHours(1);
-
-    /** The section of the manual that says what to do. */
-    public static final String GUIDE = "docs/guides/failures.md#a-server-has-lost-its-data";
 
     /** How long the record of a {@link RouterFlush} may take to arrive once the server has finished the flush. */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
@@ -252,7 +250,7 @@ public final class DataLossDetector {
                 node.quotedId(),
                 NodeAddress.of(node),
                 loss.describe(),
-                GUIDE);
+                Runbook.SERVER_RETURNS_EMPTY);
     }
 
     private boolean isRecent(Loss loss) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which keys a router may serve without returning values from before a failover that it has missed (rule K19
- * in docs/design/replication.md). The store or a server <em>confirms</em> the router's topology version by reporting
+ * in specs/design/replication.md). The store or a server <em>confirms</em> the router's topology version by reporting
  * no newer one. Each confirmation is valid for {@link #DURATION_NANOS} from the start of its request. Not thread-safe.
  */
 public final class ReadLease {

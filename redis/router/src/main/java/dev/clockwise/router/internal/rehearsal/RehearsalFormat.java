@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Converts a {@link RehearsalState} to and from the fields of its hash, as in docs/formats/rehearsal-v1.md. */
+/** Converts a {@link RehearsalState} to and from the fields of its hash, as in specs/formats/rehearsal-v1.md. */
 public final class RehearsalFormat {
     static final String PERIOD = "period";
 

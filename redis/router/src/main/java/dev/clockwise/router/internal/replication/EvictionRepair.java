@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Restores the replication state on servers that have evicted both the state and its backup (rule K17 in
- * docs/design/replication.md). Sets a marker on each server, publishes a new topology version, and restores the state
+ * specs/design/replication.md). Sets a marker on each server, publishes a new topology version, and restores the state
  * under that version, so that the servers reject older copies that are still in flight. Confined to one event loop.
  */
 final class EvictionRepair {

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fails over nodes that are down by publishing them as out of sync (rule K9 in docs/design/replication.md). This also
+ * Fails over nodes that are down by publishing them as out of sync (rule K9 in specs/design/replication.md). This also
  * aborts a move in progress. A failover that may leave some keys without an in-sync copy is recorded as an outage. A
  * {@link Holder} is a server that stores copies of keys. Confined to one event loop.
  */

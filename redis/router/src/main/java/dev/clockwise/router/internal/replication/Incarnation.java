@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 /**
  * Identifies one continuous lifetime of a server's data. The name starts with a hash of the server's run id and is
  * stored on the server, so both a restart (even with persistence) and a flush invalidate it. A server is used only
- * while its incarnation matches the topology document (rule K1 in docs/design/replication.md).
+ * while its incarnation matches the topology document (rule K1 in specs/design/replication.md).
  *
  * @param name the incarnation as recorded in the topology document
  * @param previous the incarnation that the server had loaded from disk, or an empty string

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The value that an unconditional SET gives its key. If the SET succeeds, the router can copy this value without
- * reading it back from the primary (rule K18 in docs/design/replication.md). Confined to one event loop.
+ * reading it back from the primary (rule K18 in specs/design/replication.md). Confined to one event loop.
  */
 public final class KnownValue {
     /** Limits the known values of one batch to 1 MiB. */

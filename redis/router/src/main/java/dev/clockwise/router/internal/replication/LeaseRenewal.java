@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Confirms the router's topology version with the store when the servers' confirmations are about to become
- * insufficient (rule K19 in docs/design/replication.md), and logs when the router is isolated. Confined to one event
+ * insufficient (rule K19 in specs/design/replication.md), and logs when the router is isolated. Confined to one event
  * loop.
  */
 final class LeaseRenewal {

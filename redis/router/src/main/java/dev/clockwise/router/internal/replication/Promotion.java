@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resyncs rejoining nodes and then publishes them as in sync (rules K12 and K13 in docs/design/replication.md). The
+ * Resyncs rejoining nodes and then publishes them as in sync (rules K12 and K13 in specs/design/replication.md). The
  * router that admitted the nodes does the work; another router takes over if it sees no progress. Confined to one event
  * loop.
  */

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes out-of-sync nodes and readmits those that respond (rule K11 in docs/design/replication.md). For a restarted
+ * Probes out-of-sync nodes and readmits those that respond (rule K11 in specs/design/replication.md). For a restarted
  * node, it first publishes the new {@link Incarnation} (an id that changes on each restart or flush). All nodes that
  * are ready are then published as joining in one version. Confined to one event loop.
  */

@@ -48,7 +48,7 @@ public final class ReplicationScript {
 
     /**
      * Checks the server's {@link Incarnation} (an id that changes on each restart or flush) and raises its topology
-     * version. This is required before the first write under that version (rule K2 in docs/design/replication.md). Uses
+     * version. This is required before the first write under that version (rule K2 in specs/design/replication.md). Uses
      * EVAL rather than EVALSHA, so that the script is certain to run before the commands pipelined after it.
      */
     public static CompletableFuture<Report> recordVersion(NodeClient client, Membership membership, Holder holder) {

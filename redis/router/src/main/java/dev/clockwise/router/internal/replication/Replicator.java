@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Replicates the keys written by one event loop's commands. After the commands of an event loop iteration, their keys
  * are read from the primary in one batch and written to the replicas. A command is never resent: after a failure, only
- * its key is read again (rules K2 to K7 in docs/design/replication.md). Confined to one event loop.
+ * its key is read again (rules K2 to K7 in specs/design/replication.md). Confined to one event loop.
  */
 public final class Replicator implements TableWatcher {
 

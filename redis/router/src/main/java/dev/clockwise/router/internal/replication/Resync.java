@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the keys that rejoining nodes, or the new replicas of a move, may lack (rule K12 in
- * docs/design/replication.md). If the primaries have complete hints (the names of the keys that a node has missed),
+ * specs/design/replication.md). If the primaries have complete hints (the names of the keys that a node has missed),
  * only those keys are copied. Otherwise, all keys are scanned.
  *
  * <p>A resync runs concurrently with client writes; per-key sequence numbers on the targets keep an older copy from
@@ -167,7 +167,7 @@ public final class Resync {
     }
 
     /**
-     * Kills the connections of older movers on a joining node (rule M2 in docs/design/resharding.md). Moves skip
+     * Kills the connections of older movers on a joining node (rule M2 in specs/design/resharding.md). Moves skip
      * out-of-sync nodes, so an earlier mover's cleanup may still be in flight and could delete keys that the node now
      * holds again.
      */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Copies a batch of keys from a source to their replicas. The keys are read together with an increasing sequence
  * number, and a replica applies a key only if that number is newer than the last one it saw for the key (rules K3 and
- * K4 in docs/design/replication.md). Single-use, and confined to one event loop.
+ * K4 in specs/design/replication.md). Single-use, and confined to one event loop.
  */
 final class Transfer {
 

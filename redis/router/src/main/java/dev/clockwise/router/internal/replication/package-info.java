@@ -1,7 +1,7 @@
 /**
  * Replication along the ring. A key's primary executes each command, and the router copies the result to the replicas.
  * Routers publish failed nodes as out of sync, and resync them when they return. Comments cite the protocol rules K1 to
- * K19 of {@code docs/design/replication.md}.
+ * K19 of {@code specs/design/replication.md}.
  */
 @NullMarked
 package dev.clockwise.router.internal.replication;

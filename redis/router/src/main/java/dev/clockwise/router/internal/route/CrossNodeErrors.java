@@ -31,7 +31,7 @@ public final class CrossNodeErrors {
 
     private static final int MAX_LISTED_KEYS = 4;
 
-    private static final String DOC_HINT = "; docs/reference/frameworks.md has the setting for each framework";
+    private static final String DOC_HINT = "; docs/reference/choosing-keys.md has the setting for each framework";
 
     private CrossNodeErrors() {}
 

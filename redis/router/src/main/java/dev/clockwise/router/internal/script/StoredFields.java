@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The names of the hash fields in which routers store scripts, as in docs/formats/scripts-v1.md. */
+/** The names of the hash fields in which routers store scripts, as in specs/formats/scripts-v1.md. */
 public final class StoredFields {
     private static final Pattern BODY = Pattern.compile("body ([0-9a-f]{40}) (\\d{1,9}) (\\d{1,9}) (\\d{1,18})");
     private static final Pattern UNGUARDED = Pattern.compile("unguarded (\\d{1,9}) ((?:function|script) \\w{1,64})");

@@ -1,4 +1,4 @@
--- The server-side part of ring replication. K1 to K19 are the rules in docs/design/replication.md.
+-- The server-side part of ring replication. K1 to K19 are the rules in specs/design/replication.md.
 --
 -- This file has the order of the checks, and names the arguments of each operation. LuaSource replaces an @include line
 -- with that file. Lua creates a function each time that its definition runs, so a file is included where it is needed.

@@ -67,7 +67,7 @@ class RehearsalStateTest {
         assertThat(period.warning()).isPresent();
     }
 
-    /** The expected fields are those of docs/formats/rehearsal-v1.md. */
+    /** The expected fields are those of specs/formats/rehearsal-v1.md. */
     @Test
     void routersShareOnePeriodAndAddTheirCounts() {
         new Router().sync(ABC, RENAME);

@@ -10,6 +10,7 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.topology.internal.document.Member;
 import dev.clockwise.topology.internal.document.Replication;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.util.List;
 import java.util.Optional;
 
@@ -142,7 +143,8 @@ public final class ChangeAdvisor {
     /** Follows the conditions under which the mover's preflight check accepts nodes that are out of sync. */
     private String replicatedNote(Replication replication, Topology after) {
         if (replication.mayLackCopies(before) || status.health().has(HealthCause.NO_IN_SYNC_COPY)) {
-            return "Some keys have no in-sync copy, so this move is refused. First see docs/guides/failures.md#all-copies-of-some-keys-are-lost.";
+            return "Some keys have no in-sync copy, so this move is refused. First see " + Runbook.ALL_COPIES_LOST
+                    + ".";
         }
         if (down.stream().anyMatch(NodeReport::isInSync)) {
             return describeDown() + ", and this move is refused until the failover.";

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 public final class HealthHeadlines {
 
-    private static final String IDENTITY_GUIDE = ProblemGroup.GUIDE + "#a-server-has-unexpected-data";
     private static final String CLUSTER_REPAIRS = "docs/reference/redis-cluster.md#repairs";
 
     /** The causes whose own advice would be wrong while the store is behind. */
@@ -83,7 +82,7 @@ public final class HealthHeadlines {
                                         ? "The last in-sync servers of these keys have restarted or were flushed. Leave all"
                                                 + " servers running. A recovery shows what remains, and asks before it"
                                                 + " changes anything. It needs the topology store. If addresses have changed, first see"
-                                                + " docs/reference/server-identity.md#changing-an-address. Otherwise, see "
+                                                + " specs/design/server-identity.md#changing-an-address. Otherwise, see "
                                                 + Runbook.RESTART_EVERYTHING + "."
                                         : "These keys return once a node with their last in-sync copy is reachable and has"
                                                 + " rejoined. Do not restart or empty a running server. If the servers have"
@@ -116,8 +115,7 @@ public final class HealthHeadlines {
                         "store",
                         "The store rejects writes.",
                         group.describeCause() + "No failover, move or recovery can be published by this router."
-                                + " Leave all servers running, and see " + ProblemGroup.GUIDE
-                                + "#the-topology-store-is-unavailable.");
+                                + " Leave all servers running, and see " + Runbook.STORE_UNAVAILABLE + ".");
             case UNCOVERED_SLOTS ->
                 group.headline(
                                 "uncovered",
@@ -147,13 +145,14 @@ public final class HealthHeadlines {
                         group.describeNodes("has the wrong server.", "have the wrong servers."),
                         describeUnexpectedData(group)
                                 + "Such a server is neither used nor changed. Do not empty it unless you know whose keys it has. See "
-                                + IDENTITY_GUIDE + ".");
+                                + Runbook.UNEXPECTED_DATA + ".");
             case UNVERIFIED_SERVER ->
                 group.headline(
                         "unverified-server",
                         group.describeNodes("has an unverified server.", "have unverified servers."),
                         describeUnexpectedData(group)
-                                + "Clients are using this server, and may be missing their keys. See " + IDENTITY_GUIDE
+                                + "Clients are using this server, and may be missing their keys. See "
+                                + Runbook.UNEXPECTED_DATA
                                 + ".");
             case DATA_LOST ->
                 group.headline(
@@ -162,7 +161,7 @@ public final class HealthHeadlines {
                         group.describeCause()
                                 + "The server is still in use, without its former keys. This is shown for "
                                 + DataLossDetector.REPORT_DURATION.toMinutes() + " minutes. See "
-                                + DataLossDetector.GUIDE + ".");
+                                + Runbook.SERVER_RETURNS_EMPTY + ".");
             case STALE_ADDRESS ->
                 group.headline(
                         "address",

@@ -5,6 +5,7 @@ import dev.clockwise.router.health.HealthCause;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,8 +16,6 @@ final class MoveHeadline {
 
     /** How long a failed move raises a warning. The history shows it for longer. */
     private static final Duration FAILURE_WARNING_DURATION = Duration.ofMinutes(15);
-
-    private static final String GUIDE = "docs/guides/failures.md#the-mover-was-killed";
 
     private MoveHeadline() {}
 
@@ -75,7 +74,8 @@ final class MoveHeadline {
                         "move",
                         "A move has stalled.",
                         "Its mover has stopped or is cut off, and the old owners keep the keys. " + nodes
-                                + "Rerun or cancel the move once the store and the nodes are reachable. See " + GUIDE
+                                + "Rerun or cancel the move once the store and the nodes are reachable. See "
+                                + Runbook.MOVE_FAILS
                                 + ".")
                 .withCommand(isStuck ? "" : new SuggestedCommands(status).cancelMove());
     }

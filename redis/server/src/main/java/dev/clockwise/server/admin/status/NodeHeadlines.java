@@ -5,12 +5,11 @@ import dev.clockwise.server.admin.status.Headline.Advice;
 import dev.clockwise.server.admin.status.Headline.Level;
 import dev.clockwise.server.admin.status.HealthReport.Problem;
 import dev.clockwise.topology.internal.text.Formatting;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.util.List;
 
 /** The headlines for nodes that are down, reject commands or are out of sync. */
 final class NodeHeadlines {
-
-    private static final String DOWN_GUIDE = ProblemGroup.GUIDE + "#a-node-is-down";
 
     private NodeHeadlines() {}
 
@@ -39,7 +38,8 @@ final class NodeHeadlines {
                         "clockwise up started the server without data files, so its keys are lost. Give the"
                                 + " node a new, empty server.",
                         group.commands().renewEmbedded(nodes))
-                : new Advice(restartRemedy(group) + " If its data is permanently lost, see " + DOWN_GUIDE + ".", "");
+                : new Advice(
+                        restartRemedy(group) + " If its data is permanently lost, see " + Runbook.NODE_DOWN + ".", "");
         boolean isRerouted = group.worst().unwritableShare() == 0
                 && status.move() == null
                 && nodes.stream().anyMatch(node -> node.share() > 0);
@@ -69,7 +69,7 @@ final class NodeHeadlines {
                 .map(group.commands()::replace)
                 .orElse("");
         String remedy = situation + restartRemedy(group);
-        String ifLost = " If its data is permanently lost, see " + DOWN_GUIDE + ".";
+        String ifLost = " If its data is permanently lost, see " + Runbook.NODE_DOWN + ".";
         String rebuild = " Or rebuild its copies on an empty server; add any credentials to the address.";
         Headline confirmed = group.headline(
                         "down", title, remedy + (replace.isEmpty() ? ifLost : rebuild) + group.describeBlockage())

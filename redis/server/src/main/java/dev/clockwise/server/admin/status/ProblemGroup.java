@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  */
 record ProblemGroup(FleetStatus status, List<Problem> problems) {
 
-    static final String GUIDE = "docs/guides/failures.md";
     static final int MAX_DETAIL_LENGTH = 300;
 
     Problem worst() {

@@ -3,12 +3,11 @@ package dev.clockwise.server.admin.status;
 import dev.clockwise.server.admin.status.HealthReport.Problem;
 import dev.clockwise.topology.internal.RefusedEditException;
 import dev.clockwise.topology.internal.store.StoreBehindException;
+import dev.clockwise.topology.internal.text.Runbook;
 import java.util.List;
 
 /** The headlines for a router that cannot read the current topology, or has rejected it. */
 final class StoreHeadlines {
-
-    private static final String GUIDE = ProblemGroup.GUIDE + "#the-topology-store-is-unavailable";
 
     private StoreHeadlines() {}
 
@@ -43,7 +42,7 @@ final class StoreHeadlines {
                 "store",
                 title,
                 group.describeCause() + "Version " + status.version()
-                        + " is still served, but updates cannot be applied. See " + GUIDE + ".");
+                        + " is still served, but updates cannot be applied. See " + Runbook.STORE_UNAVAILABLE + ".");
     }
 
     private static Headline refusedEdit(ProblemGroup group) {
@@ -68,6 +67,6 @@ final class StoreHeadlines {
                         waiting, "is waiting for the topology store.", "are waiting for the topology store."),
                 "The servers answer, so leave them running. After a restart or a flush, a router uses a server only"
                         + " once the store confirms that no keys have moved. Start the store, or restore this router's access"
-                        + " to it. The nodes then return by themselves. See " + GUIDE + ".");
+                        + " to it. The nodes then return by themselves. See " + Runbook.STORE_UNAVAILABLE + ".");
     }
 }

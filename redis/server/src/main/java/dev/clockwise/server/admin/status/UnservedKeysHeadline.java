@@ -43,7 +43,7 @@ final class UnservedKeysHeadline {
                                 + "\". Clients cannot reach them, and they block moves. "
                                 + obstacle.orElse(
                                         "If they belong to this fleet, raise the count to " + needed + " or more.")
-                                + " Keys of other applications need a server of their own. See docs/reference/databases.md.")
+                                + " Keys of other applications need a server of their own. See docs/reference/router.md#databases.")
                 .withCommand(obstacle.isPresent() ? "" : commands.raiseDatabases(needed)));
     }
 

@@ -26,13 +26,13 @@ class CommandsMarkdownTest {
             ## Routing rules
 
             * **Multi-key commands** need a common hash tag, as in `{user:42}:name` and `{user:42}:mail`, or a common
-              [tag prefix](frameworks.md#tag-prefixes), unless all are [unsharded](frameworks.md#shard-prefixes).
+              [tag prefix](choosing-keys.md#tag-prefixes), unless all are [unsharded](choosing-keys.md#shard-prefixes).
               Hash tags work only if the placement has `tag: "{}"`, and adding that
               option later moves keys. A topology with a single node accepts any keys.
             * **`MGET`, `MSET`, `DEL`, `UNLINK`, `EXISTS` and `TOUCH`** are split by node, and are atomic only per node. `MGET`
               returns one error if any of its nodes fails, except with `mget: partial`.
             * **Transactions** run on the node of their first key or watched key.
-            * **Channels** are placed like keys. If a node fails, its subscribers are [disconnected](router.md#patterns-and-scans),
+            * **Channels** are placed like keys. If a node fails, its subscribers are [disconnected](../../specs/design/routing.md#patterns-and-scans),
               because they may have missed messages. A client may receive its own message before or after the reply to `PUBLISH`.
             * **Commands that go to every node** fail while a node is down, unless noted below. A write is still executed on the
               reachable nodes. `INFO` skips unreachable nodes and counts them in `clockwise_nodes_down`.
@@ -57,7 +57,7 @@ class CommandsMarkdownTest {
             | `TRYAGAIN` | A move held the command too long, or the router's topology is or may be outdated. | No | After a delay |
             | `OUTCOMEUNKNOWN` | The connection was lost or timed out after the command was sent. After a lost connection, the router first retries a read once. | Unknown | Only if idempotent: `SET`, but not `INCR` |
             | `TOOLARGE` | The reply exceeds a [size limit](limits.md#large-replies). | Yes | Read in smaller parts |
-            | `CROSSNODE` | The keys are not guaranteed to be on one node. | No. A [script](scripts.md#the-guard) keeps the writes that it made before the refused call. | With a common hash tag or unsharded keys; see [Frameworks](frameworks.md) |
+            | `CROSSNODE` | The keys are not guaranteed to be on one node. | No. A [script](scripts.md#the-guard) keeps the writes that it made before the refused call. | With a common hash tag or unsharded keys; see [Frameworks](choosing-keys.md) |
             | `NOREPLICAS` | Fewer copies are in sync than the write quorum. | No | When the nodes are back |
             | `KEYTOOLARGE` | The key exceeds the [replication size limit](replication.md#large-keys). | No | With a smaller value |
             | `OOM` | The primary or a [replica is full](replication.md#full-servers). | No | After freeing memory |
