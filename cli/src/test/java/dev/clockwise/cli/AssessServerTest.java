@@ -131,6 +131,22 @@ class AssessServerTest {
     }
 
     @Test
+    void followingTagsIsARiskForAPatternOfUnshardedKeys() throws Exception {
+        Files.writeString(
+                fleet.topologyFile(),
+                "clockwise: 1\nplacement: { type: slots, tag: '{}', shardPrefixes: ['sess:'], unshardedNode: a }\n"
+                        + "nodes: [{ id: a, address: '" + address(fleet.startServer()) + "' }, { id: b, address: '"
+                        + address(fleet.startServer()) + "' }]\n");
+        ServedRouter router = ServedRouter.start(fleet, fleet.topologyFile(), "");
+        String move = "move --yes --follow-tags -t " + fleet.topologyFile();
+
+        CommandRun run =
+                during(router.port(), "SORT ids BY w:*;SORT ids BY {y}:*", () -> CommandRun.expecting(1, move));
+
+        assertThat(run.text()).contains("runs SORT w:*, which would fail").doesNotContain("{y}");
+    }
+
+    @Test
     void aWorkerThatBlockedBeforeTheSampleIsNotOverlooked() throws Exception {
         RedisServer server = fleet.startServer();
         String move = growth(server);

@@ -19,6 +19,7 @@ import dev.clockwise.mover.audit.Repair;
 import dev.clockwise.mover.audit.StrayKeyRemoval;
 import dev.clockwise.mover.history.KeyStatus;
 import dev.clockwise.mover.history.MoveHistory;
+import dev.clockwise.mover.history.MoveRecord;
 import dev.clockwise.mover.history.Originals;
 import dev.clockwise.server.json.Json;
 import dev.clockwise.topology.document.DocumentException;
@@ -212,8 +213,8 @@ public final class AuditCommand extends ReportCommand {
     /** Returns whether the last move keeps its originals on purpose, because a new owner may have lost its keys. */
     private boolean hasKeptOriginals(Revision current) {
         return new MoveHistory(location.readHistory())
-                .lastCutover()
-                .filter(move -> move.after().equalsIgnoringEpoch(current.topology()))
+                .cleanableAt(current)
+                .filter(MoveRecord::cutOver)
                 .map(move -> Originals.read(move, move.after().nodes(), current, credentials::applyTo))
                 .filter(originals -> originals.anyIs(KeyStatus.ONLY_COPIES))
                 .isPresent();

@@ -24,8 +24,7 @@ final class LossAdvice {
         if (report != null && report.isCounted() && report.counts().isEmpty()) {
             lines.add("  the old owners have no originals of the affected keys");
         }
-        lines.add("Do not delete anything yet. For the recovery steps, see the section " + Runbook.NEW_SERVER_LOST_KEYS
-                + ".");
+        lines.add("Do not delete anything yet. For the recovery steps, see " + Runbook.NEW_SERVER_LOST_KEYS + ".");
         if (report == null || !report.isCounted()) {
             lines.add("When all servers answer, this command compares them, and deletes nothing after a loss: "
                     + MoveCommandLine.of(location, credentials, "--cancel"));

@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
         footer = {
             "  clockwise topology clear-rehearsal -t fleet/topology.yaml",
             "",
-            "Use this after the applications have stopped sending the commands. See docs/reference/choosing-keys.md#rehearsal."
+            "Use this after the applications have stopped sending the commands.",
+            "See docs/reference/choosing-keys.md#rehearsal."
         })
 final class ClearRehearsalCommand extends StoreCommand {
     @Mixin

@@ -17,6 +17,7 @@ import dev.clockwise.mover.traffic.Operation;
 import dev.clockwise.mover.traffic.Operation.Kind;
 import dev.clockwise.mover.traffic.TrafficAnalyzer;
 import dev.clockwise.router.internal.resharding.RecentPlacements;
+import dev.clockwise.router.internal.route.PatternScope;
 import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.text.Formatting;
@@ -192,13 +193,20 @@ public final class TrafficCheck {
                     operation.client().replaceFirst(":\\d+$", ""),
                     operation.client() + " (" + operation.command() + ")");
         }
-        if ((singleNode || operation.worksUnder(before)) && !operation.worksUnder(after)) {
+        if ((singleNode || isServed(operation, before)) && !isServed(operation, after)) {
             separated.computeIfAbsent(
                     new Origin(process, operation.kind(), operation.command()),
                     unused -> operation.example(after)
                             + describePrefix(operation)
                             + (operation.kind() == Kind.PARTIAL ? " (not fully analyzed)" : ""));
         }
+    }
+
+    /** Routers also refuse a pattern if a key that it matches could follow a hash tag to another node. */
+    private static boolean isServed(Operation operation, Placement placement) {
+        return operation.worksUnder(placement)
+                && !(operation.kind() == Kind.PATTERN
+                        && PatternScope.mayFollowLaterTag(placement, operation.patternStart()));
     }
 
     /** Names the shard prefix if the example, which omits ids, does not show it. */

@@ -492,7 +492,7 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
         queue.close();
         // A healthy handshake may finish: a node that a move has renamed still has the keys of the waiting calls.
-        boolean canServe = state == State.READY || (state == State.CONNECTING && failures == 0);
+        boolean canServe = state == State.READY || (state == State.CONNECTING && !queue.isDown());
         if (calls.size() == 0 || !(isExclusive() || canServe)) {
             closeNow();
         }

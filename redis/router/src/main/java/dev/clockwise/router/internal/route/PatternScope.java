@@ -38,10 +38,11 @@ public record PatternScope(byte[] key, boolean isCertain) {
     }
 
     /** Returns whether a hash tag that opens after this start of a key can shard the key. */
-    static boolean mayFollowLaterTag(Placement placement, String start) {
+    public static boolean mayFollowLaterTag(Placement placement, String start) {
         HashTag tag = placement.advanced().keyHash().tag();
         return tag != null
                 && start.indexOf(tag.open()) < 0
+                && placement.advanced().keyHash().tagPrefixes().stream().noneMatch(start::startsWith)
                 && placement
                         .topology()
                         .sharding()

@@ -11,6 +11,7 @@ import dev.clockwise.router.internal.rehearsal.RehearsalRecorder;
 import dev.clockwise.router.internal.rehearsal.RehearsalSettings;
 import dev.clockwise.router.internal.route.KeyPolicy;
 import dev.clockwise.router.internal.route.MultiKeyRule;
+import dev.clockwise.router.internal.route.PatternScope;
 import dev.clockwise.router.internal.route.RequestKeys;
 import dev.clockwise.router.internal.route.Route;
 import dev.clockwise.router.internal.route.ScriptViolation;
@@ -18,6 +19,7 @@ import dev.clockwise.router.internal.route.TransactionKind;
 import dev.clockwise.router.internal.table.RoutingTable;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.resp.Request;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -82,9 +84,17 @@ public final class RehearsingPlanner extends StandalonePlanner {
     @Override
     protected boolean acceptsPattern(byte[] key, byte[] pattern) {
         if (!super.acceptsPattern(key, pattern)) {
-            List<ShardPrefix> prefixes =
-                    new ScriptViolation("sort", literalStart(pattern), true, key).prefixesToUnshard(placement);
-            record(Outcome.REFUSED, "sort", List.of(key, pattern), prefixes.stream(), pattern);
+            byte[] start = literalStart(pattern);
+            String text = new String(start, StandardCharsets.ISO_8859_1);
+            List<byte[]> keys = List.of(key, pattern);
+            List<ShardPrefix> ofPattern = PatternScope.mayFollowLaterTag(placement, text)
+                    ? placement.topology().sharding().orElseThrow().allPrefixes()
+                    : InternalPlacement.of(placement).shardPrefixesUnder(start);
+            Stream<ShardPrefix> prefixes =
+                    placement.advanced().keyHash().tagPrefixes().stream().anyMatch(prefix -> prefix.startsWith(text))
+                            ? Stream.empty()
+                            : Stream.concat(ofPattern.stream(), prefixesOf(keys));
+            record(Outcome.REFUSED, "sort", keys, prefixes, pattern);
         }
         return true;
     }

@@ -12,6 +12,8 @@ import dev.clockwise.router.internal.error.Reason;
 import dev.clockwise.router.internal.fence.Fence;
 import dev.clockwise.router.internal.fleet.FleetLoop;
 import dev.clockwise.router.internal.identity.RouterFlush;
+import dev.clockwise.router.internal.io.Futures;
+import dev.clockwise.router.internal.route.HeldException;
 import dev.clockwise.router.internal.route.RefusedException;
 import dev.clockwise.router.internal.route.RoutePlan;
 import dev.clockwise.router.internal.route.RoutePlanner;
@@ -19,6 +21,7 @@ import dev.clockwise.wire.internal.command.CommandId;
 import dev.clockwise.wire.internal.command.CommandSpec;
 import dev.clockwise.wire.internal.command.CommandTrait;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -53,6 +56,7 @@ public class StandaloneBackend extends AbstractBackend {
             return;
         }
         if (spec.has(CommandTrait.FLUSHES)) {
+            holdUntilConnected(command);
             table.active().forEach(this::requireVerified);
         }
         if (spec.id() == CommandId.FLUSHALL
@@ -64,6 +68,20 @@ public class StandaloneBackend extends AbstractBackend {
             table.sharedServers().representativesIn(table.joining()).forEach(node -> sendToJoiningNode(command, node));
         }
         super.broadcast(command, joiner);
+    }
+
+    /** Waits for the handshakes that are under way, because they may identify another server at a node's address. */
+    private void holdUntilConnected(Command command) {
+        List<CompletableFuture<Void>> attempts = planner().allNodes().stream()
+                .map(command.session()::connection)
+                .filter(connection -> !connection.isReady() && connection.immediateFailure() == null)
+                .map(NodeConnection::connectNow)
+                .toList();
+        if (!attempts.isEmpty()) {
+            CompletableFuture<?> unused =
+                    Futures.allOf(attempts).thenRunAsync(command.client()::resume, loop.eventLoop());
+            throw new HeldException();
+        }
     }
 
     /** Refuses a flush that could delete another application's data. */

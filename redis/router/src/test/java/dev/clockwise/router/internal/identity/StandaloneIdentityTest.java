@@ -25,6 +25,8 @@ import dev.clockwise.topology.internal.FixedTopologySource;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -266,6 +268,24 @@ class StandaloneIdentityTest {
 
         assertThat(call(foreignServer, "EXISTS existing")).isEqualTo(":1\r\n");
         assertThat(call(serverB, "EXISTS kept")).isEqualTo(":1\r\n");
+    }
+
+    @Test
+    @Tag("long")
+    void flushDuringTheHandshakeWithAnUnknownServerIsRefused() throws Exception {
+        Router router = connectAndAwaitMarks(OPTIONS);
+        RedisServer foreignServer = startNonempty();
+        foreignServer.signal("STOP");
+        int accepted = addressA.acceptedCount();
+        int open = router.fleet().loops().size();
+        redirect(addressA, foreignServer.port());
+        await().until(() -> addressA.acceptedCount() >= accepted + open); // every connection is in its handshake
+
+        CompletableFuture<?> flush = router.send("FLUSHALL");
+        foreignServer.signal("CONT");
+
+        assertThatThrownBy(flush::join).isInstanceOf(CompletionException.class);
+        assertThat(call(foreignServer, "EXISTS existing")).isEqualTo(":1\r\n");
     }
 
     @Test

@@ -37,7 +37,7 @@ enum KeyFinder {
                         positions.refuse(new Refusal(
                                 command.name() + " with a BY or GET pattern",
                                 "the keys that the pattern refers to may be on other nodes",
-                                ""));
+                                "read them with separate commands, or see docs/reference/choosing-keys.md"));
                         return;
                     }
                 } else if (i < last && command.id() == CommandId.SORT && request.argumentEquals(i, "store")) {

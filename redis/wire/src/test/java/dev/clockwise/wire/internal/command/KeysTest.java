@@ -175,8 +175,9 @@ class KeysTest {
     @Test
     void unsupportedRequestReportsReason() {
         assertThat(keys("SORT", "k", "GET", "w_*"))
-                .containsExactly("ERR sort with a BY or GET pattern is refused: the keys that the pattern refers to may"
-                        + " be on other nodes");
+                .containsExactly(
+                        "ERR sort with a BY or GET pattern is refused: the keys that the pattern refers to may"
+                                + " be on other nodes; read them with separate commands, or see docs/reference/choosing-keys.md");
     }
 
     @Test
