@@ -6,6 +6,7 @@ import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.ServedRouter;
+import dev.clockwise.server.document.ClusterSettings;
 import dev.clockwise.server.document.NodeSettings;
 import dev.clockwise.server.document.ServerDocument;
 import dev.clockwise.testkit.RedisServer;
@@ -194,11 +195,17 @@ class AssessServerTest {
         CommandRun run = CommandRun.expecting(0, assess + " --nodes-user app --nodes-password-file " + password);
         assertThat(AssessLogTest.prefixes(run.json())).isEqualTo("c:");
         assertThat(run.text()).contains("denies MEMORY USAGE", "also count ACL");
-        NodeSettings login = ServerDocument.read(fleet.folder().resolve("out/server.yaml"))
+        ClusterSettings listener = ServerDocument.read(fleet.folder().resolve("out/server.yaml"))
                 .clusters()
-                .get(0)
-                .nodes();
-        assertThat(login).isEqualTo(new NodeSettings(null, null, null, "app", password, null, null));
+                .get(0);
+        assertThat(listener.nodes()).isEqualTo(new NodeSettings(null, null, null, "app", password, null, null));
+        assertThat(listener.users())
+                .as("the router requires the server's login")
+                .singleElement()
+                .satisfies(user -> {
+                    assertThat(user.name()).isEqualTo("app");
+                    assertThat(user.passwords()).hasSize(1);
+                });
     }
 
     @Test

@@ -9,9 +9,11 @@ import dev.clockwise.cli.terminal.CliException;
 import dev.clockwise.cli.terminal.Terminal;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.server.document.NodeSettings;
+import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.document.DocumentFile;
+import dev.clockwise.topology.internal.secret.Credential;
 import dev.clockwise.topology.internal.text.Formatting;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -110,17 +112,29 @@ final class RouterFiles {
         }
     }
 
-    private String serverDocument(AssessReport report) {
+    private String serverDocument(AssessReport report) throws IOException {
         NodeSettings nodes = credentials.settings();
         String tls = field("ca", nodes.ca()) + field("certificate", nodes.certificate()) + field("key", nodes.key());
         String login = field("user", nodes.user())
                 + field("passwordFile", nodes.passwordFile())
                 + field("sentinelUser", nodes.sentinelUser())
                 + field("sentinelPasswordFile", nodes.sentinelPasswordFile());
-        String listener = "listen: " + listen + "\ntopology: topology.yaml\n"
+        String listener = "listen: " + listen + "\ntopology: topology.yaml\n" + users(nodes)
                 + (report.splitsTransactions() ? "transactions: split\n" : "")
                 + section("nodes", login + section("tls", tls));
         return "clockwise: 1\nadmin:\n  address: " + admin + "\nclusters:\n  - name: redis\n" + listener.indent(4);
+    }
+
+    /** Makes clients log in as they do at the server, so that the router does not open it to other local users. */
+    private static String users(NodeSettings nodes) throws IOException {
+        if (nodes.passwordFile() == null) {
+            return "";
+        }
+        char[] password =
+                Credential.password(nodes.passwordFile()).candidates().get(0).toCharArray();
+        String user = field("name", Objects.requireNonNullElse(nodes.user(), "default"))
+                + field("password", PasswordHash.of(password).text());
+        return section("users", "- " + user.indent(2).stripLeading());
     }
 
     private static String field(String name, @Nullable Object value) {
@@ -148,7 +162,10 @@ final class RouterFiles {
         terminal.println("Wrote " + topologyFile + " and " + serverFile + ". Start a router:");
         terminal.println("  " + upCommand());
         terminal.println("Point every client at " + listen
-                + ", without a password or TLS. Run through it until every rare job has run,");
+                + (credentials.settings().passwordFile() == null
+                        ? ", without a password or TLS"
+                        : ", with the same login but without TLS")
+                + ". Run through it until every rare job has run,");
         terminal.println("and read the rehearsal in clockwise status. Then add two empty servers, HOST2 and HOST3:");
         terminal.println("  " + moveCommand());
     }
