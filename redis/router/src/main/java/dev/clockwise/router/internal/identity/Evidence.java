@@ -176,6 +176,8 @@ record Evidence(
         }
         return others.entrySet().stream()
                 .filter(other -> identity.hasBindingField(other.getKey()))
+                // A node's joining server may have been marked for it by a canceled move with other node ids.
+                .filter(other -> !other.getValue().id().equals(node.id()))
                 .flatMap(other ->
                         expected.revision().topology().node(other.getValue().id()).stream())
                 .filter(other -> !ExpectedIdentities.serverOf(other).equals(ExpectedIdentities.serverOf(node)))

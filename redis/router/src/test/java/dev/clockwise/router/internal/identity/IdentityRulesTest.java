@@ -75,6 +75,11 @@ class IdentityRulesTest {
                     initial = false;
                     revision = revision.thenCopying(revision.topology().plus(TARGET));
                 }
+                case "target-for-a" -> {
+                    node = A.withAddress("redis://new.invalid");
+                    initial = false;
+                    revision = revision.thenCopying(Topology.of(node, TARGET));
+                }
                 case "added-later" -> initial = false;
                 case "former-member" -> formerMember = true;
                 case "was-verified" -> record(A, Status.VERIFIED, Map.of());
