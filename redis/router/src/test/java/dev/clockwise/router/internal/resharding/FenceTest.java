@@ -383,14 +383,14 @@ class FenceTest {
         Router router = fleet.add(connect(source));
         Revision newRevision = Revision.of(6, revisionAt(3).topology().plus(TestFleet.node("b", joiningServer.port())));
         CompletableFuture<String> movedKeyWrite = outcome(router.set(keyOf("b", newRevision), "1"));
-        CompletableFuture<String> flush = outcome(router.send("FLUSHALL"));
+        CompletableFuture<String> broadcast = outcome(router.send("PUBSUB", "NUMPAT"));
         CompletableFuture<String> stayingKeyWrite = outcome(router.set(keyOf("a", newRevision), "1"));
         FleetLoop loop = router.fleet().controlLoop();
         await().until(() -> loop.eventLoop().submit(loop::connectionStatuses).get().stream()
-                .anyMatch(status -> status.waiting() == 5)); // the flush also reads the fence, and is recorded
+                .anyMatch(status -> status.waiting() == 3));
         storeRead.complete(newRevision);
         assertThat(movedKeyWrite.join()).contains("TRYAGAIN");
-        assertThat(flush.join()).contains("TRYAGAIN");
+        assertThat(broadcast.join()).contains("TRYAGAIN");
         assertThat(stayingKeyWrite.join()).isEqualTo(OK);
         assertThat(direct.call("EXISTS " + keyOf("b", newRevision))).isEqualTo(":0\r\n");
         assertThat(router.fleet().statuses()).noneMatch(status -> status.state() == NodeState.DOWN);
