@@ -486,13 +486,13 @@ final class Connector implements NodeLink.Listener, PrimaryTracker.FailoverListe
         }
     }
 
-    void close() {
+    /** Closes after the pending calls. A shared connection in its handshake fails them, unless {@code finishHandshake} is set. */
+    void close(boolean finishHandshake) {
         if (queue.isClosed()) {
             return;
         }
         queue.close();
-        // A healthy handshake may finish: a node that a move has renamed still has the keys of the waiting calls.
-        boolean canServe = state == State.READY || (state == State.CONNECTING && !queue.isDown());
+        boolean canServe = state == State.READY || (finishHandshake && state == State.CONNECTING && !queue.isDown());
         if (calls.size() == 0 || !(isExclusive() || canServe)) {
             closeNow();
         }

@@ -290,7 +290,12 @@ public final class NodeConnection {
 
     /** Rejects further calls, and closes once the pending ones have been answered. */
     public void close() {
-        connector.close();
+        connector.close(false);
+    }
+
+    /** Like {@link #close}, but a shared connection first finishes its handshake, instead of failing the calls that wait. */
+    public void closeAfterHandshake() {
+        connector.close(true);
     }
 
     /** Closes immediately and fails all pending calls. */

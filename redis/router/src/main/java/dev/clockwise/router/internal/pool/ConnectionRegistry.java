@@ -219,7 +219,21 @@ public final class ConnectionRegistry {
                 .toList();
         sharedByEndpoint.keySet().removeIf(endpoint -> !loop.isKnown(endpoint));
         sharedByNode.clear();
-        unknown.forEach(NodeConnection::close);
+        for (NodeConnection connection : unknown) {
+            if (isRenamed(connection.node())) {
+                connection.closeAfterHandshake(); // its server still has the keys of the waiting calls
+            } else {
+                connection.close(); // the waiting calls are routed again at once, even if the server hangs
+            }
+        }
+    }
+
+    /** Returns whether another node now has the address of a node that has left. */
+    private boolean isRenamed(Node former) {
+        String address = former.address();
+        return address != null
+                && loop.adoptedTable().active().stream()
+                        .anyMatch(node -> address.equals(node.address()) && loop.isKnown(Endpoint.of(node)));
     }
 
     /** Announces a new topology version on the shared connections that predate it, and on the idle pooled ones. */

@@ -3,6 +3,7 @@ package dev.clockwise.router.internal.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.Node;
+import dev.clockwise.router.internal.connection.NodeConnection;
 import dev.clockwise.router.internal.connection.RedisProtocol;
 import dev.clockwise.router.testing.GatedRouterTestBase;
 import dev.clockwise.router.testing.SteeredSource;
@@ -66,22 +67,19 @@ class RemovedNodeConnectionsTest extends GatedRouterTestBase {
     }
 
     @Test
-    void callThatAwaitsAHandshakeAtTheCutoverIsAnswered() throws Exception {
-        serve(source.current().thenCopying(source.current().topology().minus("b")));
+    void callThatAwaitsAHandshakeIsAnsweredIfItsNodeIsRenamed() throws Exception {
+        serve(source.current()
+                .thenCopying(source.current().topology().minus("b").plus(TestFleet.node("renamed", port))));
         network.suspend(port);
-        CompletableFuture<Value> reply = router.fleet()
-                .controlLoop()
-                .connections()
-                .shared(b, RedisProtocol.RESP3)
-                .client()
-                .execute("PING");
+        NodeConnection connection = router.fleet().controlLoop().connections().shared(b, RedisProtocol.RESP3);
+        CompletableFuture<Value> reply = connection.client().execute("PING");
 
         serve(source.current().thenSwitched());
         network.resume(port);
         network.idle(Duration.ofSeconds(5));
 
         assertThat(reply).isCompleted();
-        assertThat(fleet.callNode("b", "CLIENT LIST")).doesNotContain("name=gated");
+        assertThat(connection.isReady()).as("the connection is still open").isFalse();
     }
 
     @Test
