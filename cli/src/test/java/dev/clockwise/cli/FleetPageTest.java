@@ -364,7 +364,7 @@ class FleetPageTest extends InBrowser {
         browser.await("!document.querySelector('.change').textContent.includes('--apply')");
         await(".state.warning h1", id + " has lost its data.");
         assertThat(text(".why"))
-                .contains(address, "empty after a restart", "60 minutes", "#a-server-has-lost-its-data");
+                .contains(address, "empty after a restart", "60 minutes", "docs/runbooks/server-returns-empty.md");
         checkWidthsAndThemes("lost");
     }
 

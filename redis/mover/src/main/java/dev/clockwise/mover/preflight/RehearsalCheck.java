@@ -110,12 +110,11 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
         if (currentPeriod(state, stored) == null && hasRouters(stored)) {
             return Optional.of(
                     "the connected routers have not stored their records of commands that would fail on several"
-                            + " nodes: remove the cause that clockwise status shows; " + DOC_HINT + "#lost-records");
+                            + " nodes: remove the cause that clockwise status shows; " + DOC_HINT);
         }
         return stored.lacksFailures(state, current)
                 ? Optional.of("routers have served commands that would fail on several nodes, but some of those records"
-                        + " were lost: run clockwise topology clear-rehearsal, and rehearse again; " + DOC_HINT
-                        + "#lost-records")
+                        + " were lost: run clockwise topology clear-rehearsal, and rehearse again; " + DOC_HINT)
                 : Optional.empty();
     }
 
@@ -148,7 +147,7 @@ public record RehearsalCheck(List<PreflightFinding> findings, List<ShardPrefix> 
             findings.add(risk(resolvable, "keep their keys unsharded" + alternative));
         }
         if (!forecast.unresolved().isEmpty()) {
-            findings.add(risk(forecast.unresolved(), "--unshard does not help; " + DOC_HINT + "#remedies"));
+            findings.add(risk(forecast.unresolved(), "--unshard does not help; " + DOC_HINT));
         }
         return findings;
     }
