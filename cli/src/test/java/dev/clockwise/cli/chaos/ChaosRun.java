@@ -102,6 +102,9 @@ final class ChaosRun {
     /** A router that dies leaves its unacknowledged writes only on their primaries. After a repair, all copies must be equal. */
     private void compareCopies() throws IOException, InterruptedException {
         testbed.runVerb("audit", "--repair", "--yes");
+        if (testbed.mover.log().contains("run clockwise audit --remove")) {
+            testbed.runVerb("audit", "--remove", "--yes");
+        }
         Testbed.CommandResult audit = testbed.runVerb("audit", "--json");
         if (audit.exitCode() != 0) {
             testbed.violations.add("the copies differ after a repair: " + audit.output());

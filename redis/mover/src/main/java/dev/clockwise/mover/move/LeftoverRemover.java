@@ -1,5 +1,6 @@
 package dev.clockwise.mover.move;
 
+import dev.clockwise.Node;
 import dev.clockwise.Topology;
 import dev.clockwise.inspect.client.AsyncNodeClient;
 import dev.clockwise.inspect.client.MoveException;
@@ -17,6 +18,7 @@ import dev.clockwise.router.internal.fence.Fence;
 import dev.clockwise.router.internal.resharding.ClusterReference;
 import dev.clockwise.router.internal.resharding.MovingKeys;
 import dev.clockwise.topology.document.Revision;
+import dev.clockwise.topology.internal.text.Formatting;
 import dev.clockwise.wire.internal.reply.EvictionScope;
 import dev.clockwise.wire.internal.reply.InfoReply;
 import java.util.ArrayList;
@@ -143,6 +145,7 @@ final class LeftoverRemover {
                 try (MoveConnections servers = new MoveConnections(job, stable, participants)) {
                     new Attempt(servers, stable, scope, tries == MAX_ATTEMPTS).run(known, tookPart);
                 }
+                reportSkipped(participants);
                 return;
             } catch (MoveException e) {
                 // Routers publish a version for each step of a failover or rejoin. An attempt that such a version
@@ -156,6 +159,24 @@ final class LeftoverRemover {
                 }
                 waiter.backOff(superseded ? restarts : tries - 1);
             }
+        }
+    }
+
+    /** Names the remaining nodes that were left out. A resync covers only the keys that a node should have. */
+    private void reportSkipped(Participants cleaned) {
+        Set<String> skipped = Participants.of(leaving).sources().stream()
+                .filter(source -> !cleaned.sources().contains(source))
+                .map(MovingKeys::server)
+                .collect(Collectors.toSet());
+        List<String> ids = current.nodes().stream()
+                .filter(node -> node.isActive() && skipped.contains(MovingKeys.server(node)))
+                .map(Node::quotedId)
+                .toList();
+        if (!ids.isEmpty()) {
+            job.stats()
+                    .reportNotice(
+                            "node " + Formatting.list(ids, 3)
+                                    + " was not in sync, so any leftover keys there are kept: run clockwise audit --remove once all nodes are in sync");
         }
     }
 

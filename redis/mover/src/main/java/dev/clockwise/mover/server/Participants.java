@@ -58,10 +58,7 @@ public record Participants(List<Node> sources, List<Node> targets) {
         return new Participants(servers(topology.nodes()), List.of());
     }
 
-    /**
-     * Returns a copy without the servers that are out of sync in a revision. They may be down, and are resynced later
-     * anyway.
-     */
+    /** Returns a copy without the servers that are out of sync in a revision, because they may be down. */
     public Participants excludingOutOfSync(Revision revision) {
         Set<String> outOfSync = revision.replication().stream()
                 .flatMap(replicationState -> replicationState.notInSync().stream())

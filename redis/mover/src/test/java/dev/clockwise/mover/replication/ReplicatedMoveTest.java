@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -145,6 +146,36 @@ class ReplicatedMoveTest {
         router.awaitState("c", Member.State.OUT_OF_SYNC);
         move(router, topology -> topology.minus("c"));
         router.assertPlaced(KEYS, "v");
+    }
+
+    @Test
+    void cleanupNamesTheNodeThatItSkipsBecauseItIsOutOfSync() throws Exception {
+        ReplicatedRouter router = startAndReplicate(fleet, 3, 2);
+        TopologySource source = fleet.add(TopologySource.open(fleet.topologyFile()));
+        router.fill(KEYS, "v");
+        fleet.kill("c");
+        router.awaitState("c", Member.State.OUT_OF_SYNC);
+        List<String> notices = new CopyOnWriteArrayList<>();
+        MoveListener listener = new MoveListener() {
+            @Override
+            public void onNotice(String notice) {
+                notices.add(notice);
+            }
+        };
+        Topology before = TopologyDocument.read(fleet.topologyFile());
+        until(() -> source.current().version() == router.revision().version());
+
+        try (Mover mover = Mover.open(source, MoveOptions.of("test").withListener(listener))) {
+            assertThat(mover.replicate(before, before.plus(fleet.startNode("d")))
+                            .problem())
+                    .isNull();
+        }
+
+        assertThat(notices)
+                .filteredOn(notice -> notice.contains("audit --remove"))
+                .singleElement()
+                .asString()
+                .contains("\"c\"");
     }
 
     @Test
