@@ -88,9 +88,8 @@ class NearCacheHistoryTest {
             for (int round = 0; round < 4; round++) {
                 awaitHits(routers);
                 FaultProxy primary = proxies.get(primaryIndex(routers.get(0)));
-                long resets = cache(routers.get(1)).meter().resets();
                 primary.isolateClient("HELLO");
-                until(() -> cache(routers.get(1)).meter().resets() > resets);
+                until(() -> !cache(routers.get(1)).isCaching(KEY));
                 primary.setFault(NetworkFault.NONE);
                 awaitHits(routers);
                 killTracking(servers.get(primaryIndex(routers.get(0))));
