@@ -134,6 +134,17 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
+     * Applies a fault to one open connection, until the next {@link #setFault}.
+     *
+     * @param sourcePort the port from which the server sees the connection
+     */
+    public void setFaultOnConnection(int sourcePort, NetworkFault connectionFault) throws IOException {
+        runOnProxyThread(() -> connections.stream()
+                .filter(connection -> connection.sourcePort() == sourcePort)
+                .forEach(connection -> connectionFaults.put(connection, connectionFault)));
+    }
+
+    /**
      * Stops forwarding for one client's existing and new connections, until the next {@link #setFault}.
      *
      * @param name text that identifies the client in the first bytes that it sends on each connection

@@ -63,6 +63,11 @@ final class ProxiedConnection {
         return firstClientBytes;
     }
 
+    /** Returns the port from which the server sees this connection. */
+    int sourcePort() {
+        return target.socket().getLocalPort();
+    }
+
     boolean isClosed() {
         return closed;
     }

@@ -17,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -177,7 +179,11 @@ class DelayedWritesTest {
     @Test
     void aNodeThatTakesNoMoreConnectionsStillServes() throws Exception {
         TestRouter router = startRouter();
-        List<TestClient> stalledClients = openStalledTransactions(router, 1);
+        List<TestClient> stalledClients = List.of(openTransaction(router, "old"));
+        // Stall only this connection. A shared one could not reconnect, which would make the node unreachable.
+        Matcher watching = Pattern.compile(" addr=\\S+:(\\d+) .* cmd=watch ").matcher(direct.call("CLIENT LIST"));
+        assertThat(watching.find()).isTrue();
+        network.setFaultOnConnection(Integer.parseInt(watching.group(1)), NetworkFault.STALLED);
         TestClient client = client(router);
         client.call("HELLO 3");
         assertThat(client.call("SET k first")).isEqualTo(OK);
