@@ -31,7 +31,7 @@ final class ApplicationScripts {
                 switch (file.substring(file.indexOf('.'))) {
                     case ".js" -> List.of("NODE_PATH=" + Peer.nodePath(), "node");
                     case ".php" -> List.of("php");
-                    case ".py" -> List.of("/usr/bin/python3", "-B");
+                    case ".py" -> List.of(pythonFor(file), "-B");
                     case ".rb" -> List.of("/usr/bin/ruby");
                     default -> throw new IllegalArgumentException("no interpreter for " + file);
                 });
@@ -40,6 +40,13 @@ final class ApplicationScripts {
         command.addAll(words.subList(1, words.size()));
         return new ChildProcess(
                 script, requireNonNull(jobLog.getParent()), ChildProcess.withArguments(command, arguments));
+    }
+
+    /** Returns the interpreter for a Python script. Celery is installed in an environment of its own. */
+    static String pythonFor(String script) {
+        return script.startsWith("celery_")
+                ? Peer.named("celery").require().resolveSibling("python3").toString()
+                : "/usr/bin/python3";
     }
 
     static JsonNode request(ChildProcess script, String line) throws IOException, InterruptedException {

@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -152,12 +153,18 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Like {@link #awaitSuccess}, for any exit code. */
     String awaitExit(int code) throws InterruptedException {
+        return awaitExit(output -> code);
+    }
+
+    /** Like {@link #awaitSuccess}, for an exit code that depends on the unread output. */
+    String awaitExit(ToIntFunction<String> expectedCode) throws InterruptedException {
         StringBuilder remainingOutput = new StringBuilder();
         for (String line = nextLine(); !line.equals(END_OF_OUTPUT); line = nextLine()) {
             remainingOutput.append(line).append('\n');
         }
-        assertThat(process.waitFor()).as("the exit code of %s", this).isEqualTo(code);
-        return remainingOutput.toString();
+        String output = remainingOutput.toString();
+        assertThat(process.waitFor()).as("the exit code of %s", this).isEqualTo(expectedCode.applyAsInt(output));
+        return output;
     }
 
     private String nextLine() throws InterruptedException {

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ExistingRedisTrialTest {
     private static final long MILLIS_BETWEEN_ROUNDS = 200;
-    private static final int MAX_SAMPLES = 3;
 
     private final List<Application> applications = new ArrayList<>();
     private final List<RedisServer> servers = new ArrayList<>();
@@ -60,9 +59,9 @@ class ExistingRedisTrialTest {
     @Test
     @Tag("exhaustive")
     void twelveApplicationsSurviveShardingTogether() throws Exception {
-        Stream.of("node", "php").map(Peer::named).forEach(Peer::require);
+        Stream.of("celery", "node", "php").map(Peer::named).forEach(Peer::require);
         Stream.of("activesupport", "sidekiq").map(Peer::ruby).forEach(Peer::require);
-        Stream.of("celery", "django_redis", "rq").map(Peer::python).forEach(Peer::require);
+        Stream.of("django_redis", "rq").map(Peer::python).forEach(Peer::require);
         Stream.of("bullmq", "ioredis", "connect-redis", "express-session", "redis")
                 .map(Peer::module)
                 .forEach(Peer::require);
@@ -161,17 +160,11 @@ class ExistingRedisTrialTest {
         assertThat(router.output()).noneMatch(line -> line.contains("rejected"));
     }
 
-    /** Repeats a sample that a stall has cut short, because its gaps keep the keys of transactions together. */
     private String assess(int seconds) throws Exception {
-        for (int samples = 1; ; samples++) {
-            String report = awaitUnderTraffic(
-                    startClockwise("assess", address(0), "--out=" + directory, "--seconds=" + seconds));
-            if (samples == MAX_SAMPLES || !report.contains("The sample was cut short")) {
-                return report;
-            }
-            Files.delete(directory.resolve("topology.yaml"));
-            Files.delete(directory.resolve("server.yaml"));
-        }
+        return Assessments.reportOf(
+                directory,
+                () -> runUnderTraffic(
+                        startClockwise("assess", address(0), "--out=" + directory, "--seconds=" + seconds)));
     }
 
     /** The throttle makes the copy phase last for several rounds. */
@@ -183,8 +176,13 @@ class ExistingRedisTrialTest {
         assertThat(awaitUnderTraffic(move)).containsPattern("Moved [1-9]");
     }
 
-    /** Runs all applications until a command has succeeded, verifies them, and returns the command's output. */
+    /** Returns the output of a command that succeeds under traffic. */
     private String awaitUnderTraffic(ChildProcess command) throws Exception {
+        return runUnderTraffic(command).awaitSuccess();
+    }
+
+    /** Runs all applications until a command has ended, verifies them, and returns the command. */
+    private ChildProcess runUnderTraffic(ChildProcess command) throws Exception {
         forEachApplication(application -> {
             while (command.isAlive()) {
                 application.runRound();
@@ -193,7 +191,7 @@ class ExistingRedisTrialTest {
             application.runRound();
             application.verify();
         });
-        return command.awaitSuccess();
+        return command;
     }
 
     /** Restarts each application with the given port, and checks that it finds its data and its queued job. */

@@ -1,6 +1,7 @@
 package dev.clockwise.cli.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.clockwise.router.testing.MonitoredPrimary;
 import dev.clockwise.router.testing.TestFleet;
@@ -9,6 +10,7 @@ import dev.clockwise.testkit.Peer;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -91,7 +93,7 @@ class FrameworksTrialTest {
     @Test
     @Tag("exhaustive")
     void celeryTasksRunOnceDuringMove() throws Throwable {
-        Peer.python("celery").require();
+        Peer.named("celery").require();
         fixture.start("Celery", "tagPrefixes: [\"celery:\", \"celery-taskset-meta-\"]");
         fixture.addNodeWhileRunning(startPythonWorkload("celery_tasks.py"), "KEYS celery:*");
     }
@@ -139,17 +141,20 @@ class FrameworksTrialTest {
             Waits.until(() -> oldPrimary.call("LLEN " + prefix + "mail:active").equals(":0\r\n"));
         }
         fixture.startUnsharded(Objects.requireNonNull(group.node("existing").address()));
-        Executable round = startNodeWorkload(module + "-jobs.js", nodePath);
-        round.execute();
+        ChildProcess queue = startScript(module + "-jobs.js", nodeCommand(nodePath));
+        Executable failoverRound = roundOf(queue, "failover");
+        failoverRound.execute();
 
         group.failOver();
         do {
-            round.execute();
+            failoverRound.execute();
         } while (group.primary().equals(oldPrimary));
-        Waits.until(() -> oldPrimary.call("ROLE").contains("connected"));
-        round.execute();
+        // Sentinel disconnects all clients of a server when it demotes it.
+        await().ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                .until(() -> oldPrimary.call("ROLE").contains("connected"));
+        failoverRound.execute();
 
-        fixture.moveUnshardedKeysWhileRunning(round, "KEYS " + prefix + "*");
+        fixture.moveUnshardedKeysWhileRunning(roundOf(queue), "KEYS " + prefix + "*");
     }
 
     @ParameterizedTest
@@ -210,7 +215,7 @@ class FrameworksTrialTest {
     }
 
     private Executable startPythonWorkload(String script) throws Exception {
-        return startWorkload(script, "/usr/bin/python3", "-B");
+        return startWorkload(script, ApplicationScripts.pythonFor(script), "-B");
     }
 
     private Executable startNodeWorkload(String script, String nodePath) throws Exception {
@@ -240,9 +245,13 @@ class FrameworksTrialTest {
     }
 
     private static Executable roundOf(ChildProcess process) {
+        return roundOf(process, "round");
+    }
+
+    private static Executable roundOf(ChildProcess process, String inputLine) {
         return () -> {
             assertThat(process.isAlive()).as("%s", process).isTrue();
-            process.writeLine("round");
+            process.writeLine(inputLine);
             process.awaitLine("ok$");
         };
     }

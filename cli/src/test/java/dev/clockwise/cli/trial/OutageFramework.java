@@ -39,7 +39,7 @@ enum OutageFramework {
             case BULLMQ -> nodeWith("bullmq", "ioredis");
             case RQ -> Stream.of(Peer.python("rq"));
             case SIDEKIQ -> Stream.of(Peer.ruby("sidekiq"));
-            case CELERY -> Stream.of(Peer.python("celery"));
+            case CELERY -> Stream.of(Peer.named("celery"));
             case SOCKET_IO -> nodeWith("socket.io", "socket.io-client", "@socket.io/redis-adapter", "ioredis");
             case SUBSCRIBER -> nodeWith("ioredis");
         };

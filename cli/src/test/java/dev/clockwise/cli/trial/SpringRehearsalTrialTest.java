@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,14 +23,10 @@ class SpringRehearsalTrialTest {
             String assessment;
             try (SpringApplications direct = new SpringApplications(ports.get(0))) {
                 direct.fill();
-                assessment = runUnderTraffic(
-                        deployment.startClockwise(
-                                "assess",
-                                "redis://127.0.0.1:" + ports.get(0),
-                                "--seconds=10",
-                                "--out=" + deployment.file("fleet")),
-                        0,
-                        direct);
+                Path out = deployment.file("fleet");
+                String[] assess = {"assess", "redis://127.0.0.1:" + ports.get(0), "--seconds=10", "--out=" + out};
+                assessment =
+                        Assessments.reportOf(out, () -> runUnderTraffic(deployment.startClockwise(assess), direct));
             }
 
             ChildProcess router = deployment.startClockwise(printedCommand(assessment, "up"));
@@ -43,9 +40,11 @@ class SpringRehearsalTrialTest {
                 String growth = assessment
                         .replace("HOST2:6379", "127.0.0.1:" + ports.get(1))
                         .replace("HOST3:6379", "127.0.0.1:" + ports.get(2) + " --yes --patience=10");
-                String refusal = runUnderTraffic(deployment.startClockwise(printedCommand(growth, "move")), 1, routed);
+                String refusal = runUnderTraffic(deployment.startClockwise(printedCommand(growth, "move")), routed)
+                        .awaitExit(1);
                 assertThat(refusal).contains("risk (rehearsal)", "not moved");
-                assertThat(runUnderTraffic(deployment.startClockwise(printedCommand(refusal, "move")), 0, routed))
+                assertThat(runUnderTraffic(deployment.startClockwise(printedCommand(refusal, "move")), routed)
+                                .awaitSuccess())
                         .containsPattern("Moved [1-9]");
 
                 routed.runRareOperations();
@@ -63,15 +62,14 @@ class SpringRehearsalTrialTest {
         }
     }
 
-    /** Runs the frequent operations until a command has ended, and returns its output. */
-    private static String runUnderTraffic(ChildProcess command, int exitCode, SpringApplications applications)
+    /** Runs the frequent operations until a command has ended, and returns the command. */
+    private static ChildProcess runUnderTraffic(ChildProcess command, SpringApplications applications)
             throws InterruptedException {
         while (command.isAlive()) {
             applications.verify();
             Thread.sleep(200);
         }
-        String output = command.awaitExit(exitCode);
-        return output;
+        return command;
     }
 
     private static String[] printedCommand(String output, String verb) {

@@ -5,6 +5,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 
 const TIMEOUT_MILLIS = 60_000;
 const pending = new Set();
+let failingOver = false;
 
 function fail(error) {
   console.error(error);
@@ -13,13 +14,17 @@ function fail(error) {
 
 exports.onError = fail;
 
+// Whether the input line of the current round is "failover".
+exports.isFailingOver = () => failingOver;
+
 exports.onJob = async (job) => {
   pending.delete(job.data.value) || fail(new Error(`job ${job.data.value} ran twice`));
 };
 
 exports.run = (addJobs) => (async () => {
   let next = 0;
-  for await (const _ of readline.createInterface({ input: process.stdin })) {
+  for await (const line of readline.createInterface({ input: process.stdin })) {
+    failingOver = line === 'failover';
     const values = Array.from({ length: 5 }, () => next++);
     values.forEach((value) => pending.add(value));
     await addJobs(values.map((value) => ({ value })));
