@@ -142,8 +142,9 @@ class FrameworksTrialTest {
         }
         fixture.startUnsharded(Objects.requireNonNull(group.node("existing").address()));
         ChildProcess queue = startScript(module + "-jobs.js", nodeCommand(nodePath));
+        Executable round = roundOf(queue);
         Executable failoverRound = roundOf(queue, "failover");
-        failoverRound.execute();
+        round.execute();
 
         group.failOver();
         do {
@@ -154,7 +155,7 @@ class FrameworksTrialTest {
                 .until(() -> oldPrimary.call("ROLE").contains("connected"));
         failoverRound.execute();
 
-        fixture.moveUnshardedKeysWhileRunning(roundOf(queue), "KEYS " + prefix + "*");
+        fixture.moveUnshardedKeysWhileRunning(round, "KEYS " + prefix + "*");
     }
 
     @ParameterizedTest
