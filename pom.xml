@@ -46,7 +46,7 @@
 
   <properties>
     <!-- The version of all modules. See "Releasing" in CONTRIBUTING.md. -->
-    <revision>2.0.0</revision>
+    <revision>3.0.0</revision>
 
     <lint.excluded>generated-sources/|generated-test-sources/</lint.excluded>
     <maven.compiler.release>17</maven.compiler.release>

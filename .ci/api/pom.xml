@@ -32,6 +32,9 @@
               <path>${baseline}/clockwise-spymemcached.jar</path>
             </file>
             <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${baseline}/clockwise-jdbc.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
               <path>${baseline}/clockwise-wire.jar</path>
             </file>
             <file implementation="japicmp.maven.ConfigurationFile">
@@ -55,6 +58,9 @@
               <path>${repository}/dev/clockwise/clockwise-spymemcached/${clockwise.version}/clockwise-spymemcached-${clockwise.version}.jar</path>
             </file>
             <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${repository}/dev/clockwise/clockwise-jdbc/${clockwise.version}/clockwise-jdbc-${clockwise.version}.jar</path>
+            </file>
+            <file implementation="japicmp.maven.ConfigurationFile">
               <path>${repository}/dev/clockwise/clockwise-wire/${clockwise.version}/clockwise-wire-${clockwise.version}.jar</path>
             </file>
             <file implementation="japicmp.maven.ConfigurationFile">
@@ -65,42 +71,26 @@
           <dependencies/>
           <parameter>
             <excludes>
-              <!-- The deliberate breaks since the baseline. Each has an upgrade step in CHANGELOG.md. -->
-              <exclude>dev.clockwise.Movement#movedArcs()</exclude>
-              <exclude>dev.clockwise.Placement#owner(byte[],int,int)</exclude>
-              <exclude>dev.clockwise.Placement#owner(java.nio.ByteBuffer)</exclude>
-              <exclude>dev.clockwise.Placement#ownerAt(dev.clockwise.Position)</exclude>
-              <exclude>dev.clockwise.Placement#ownerAt(long)</exclude>
-              <exclude>dev.clockwise.Placement#owners(byte[],dev.clockwise.Node[])</exclude>
-              <exclude>dev.clockwise.Placement#owners(byte[],int,int,dev.clockwise.Node[])</exclude>
-              <exclude>dev.clockwise.Placement#owners(byte[],int,int,int)</exclude>
-              <exclude>dev.clockwise.Placement#owners(java.lang.String,dev.clockwise.Node[])</exclude>
-              <exclude>dev.clockwise.Placement#ownership()</exclude>
-              <exclude>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.lang.Number)</exclude>
-              <exclude>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.lang.String)</exclude>
-              <exclude>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.math.BigDecimal)</exclude>
-              <exclude>dev.clockwise.load.BoundedRing#of(dev.clockwise.HashRing,java.lang.Number)</exclude>
-              <exclude>dev.clockwise.placement.Arcs</exclude>
-              <exclude>dev.clockwise.placement.ExpectedOwnership</exclude>
-              <exclude>dev.clockwise.placement.Ownership</exclude>
-              <exclude>dev.clockwise.router.Router#fleet()</exclude>
-              <exclude>dev.clockwise.router.fleet.Fleet</exclude>
+              <!-- List each deliberate break since the baseline here. Each needs an upgrade step in CHANGELOG.md. -->
 
               <!-- Nested types that the manual does not show. The plugin includes them with their outer type. -->
               <exclude>dev.clockwise.Balance$NodeShare</exclude>
+              <exclude>dev.clockwise.Explanation$Step</exclude>
+              <exclude>dev.clockwise.Explanation$Verdict</exclude>
               <exclude>dev.clockwise.dialect.Dialect$Attribute</exclude>
               <exclude>dev.clockwise.dialect.Dialect$Parameter</exclude>
               <exclude>dev.clockwise.dialect.Dialect$Proof</exclude>
               <exclude>dev.clockwise.dialect.Dialect$Values</exclude>
               <exclude>dev.clockwise.dialect.Dialects$Refused</exclude>
               <exclude>dev.clockwise.difference.Difference$FirstPosition</exclude>
+              <exclude>dev.clockwise.jdbc.ShardStatus$Handover</exclude>
+              <exclude>dev.clockwise.jdbc.ShardStatus$Shard</exclude>
               <exclude>dev.clockwise.router.fleet.ReadPolicy$From</exclude>
               <exclude>dev.clockwise.router.fleet.ReplicationOptions$Acknowledge</exclude>
               <exclude>dev.clockwise.router.fleet.ReplicationOptions$LostKeys</exclude>
               <exclude>dev.clockwise.router.fleet.ReplicationOptions$Reads</exclude>
               <exclude>dev.clockwise.router.fleet.ReplicationOptions$StaleReads</exclude>
               <exclude>dev.clockwise.router.health.Health$Unsharded</exclude>
-              <exclude>dev.clockwise.topology.StoreSource$Builder</exclude>
               <exclude>dev.clockwise.topology.TopologySource$Listener</exclude>
               <exclude>dev.clockwise.topology.document.Revision$State</exclude>
             </excludes>
@@ -109,6 +99,7 @@
               <include>dev.clockwise.Assignment</include>
               <include>dev.clockwise.Assignment#assign(java.util.Collection,java.util.Collection)</include>
               <include>dev.clockwise.Assignment#assign(java.util.Collection,java.util.Map)</include>
+              <include>dev.clockwise.Assignment#assignItems(java.util.Collection,java.util.Collection)</include>
               <include>dev.clockwise.Assignment#count()</include>
               <include>dev.clockwise.Assignment#gainedBy(java.lang.String,dev.clockwise.Assignment)</include>
               <include>dev.clockwise.Assignment#lostBy(java.lang.String,dev.clockwise.Assignment)</include>
@@ -117,8 +108,16 @@
               <include>dev.clockwise.Assignment#owners()</include>
               <include>dev.clockwise.Assignment#rebalance(java.util.Collection,java.util.Collection)</include>
               <include>dev.clockwise.Assignment#rebalance(java.util.Collection,java.util.Map)</include>
+              <include>dev.clockwise.Assignment#rebalanceItems(java.util.Collection,java.util.Collection)</include>
               <include>dev.clockwise.Assignment#restore(java.util.Map)</include>
+              <include>dev.clockwise.Assignment$Item</include>
+              <include>dev.clockwise.Assignment$Item#of(java.lang.String)</include>
+              <include>dev.clockwise.Assignment$Item#withGroup(java.lang.String)</include>
+              <include>dev.clockwise.Assignment$Item#withSize(long)</include>
               <include>dev.clockwise.Balance</include>
+              <include>dev.clockwise.Balance#of(dev.clockwise.Placement)</include>
+              <include>dev.clockwise.Explanation</include>
+              <include>dev.clockwise.Footprint</include>
               <include>dev.clockwise.HashRing</include>
               <include>dev.clockwise.HashRing#apply(dev.clockwise.RingChange)</include>
               <include>dev.clockwise.HashRing#locate(byte[])</include>
@@ -172,7 +171,6 @@
               <include>dev.clockwise.Movement#hasRanges()</include>
               <include>dev.clockwise.Movement#method()</include>
               <include>dev.clockwise.Movement#moved()</include>
-              <include>dev.clockwise.Movement#movedArcs()</include>
               <include>dev.clockwise.Movement#movedRanges()</include>
               <include>dev.clockwise.Movement#of(dev.clockwise.Placement,dev.clockwise.Placement)</include>
               <include>dev.clockwise.Movement#withRenamed(java.util.Map)</include>
@@ -201,27 +199,20 @@
               <include>dev.clockwise.Partitions#rebalance(int,java.util.Map)</include>
               <include>dev.clockwise.Partitions#rebalance(java.util.Collection)</include>
               <include>dev.clockwise.Partitions#rebalance(java.util.Map)</include>
+              <include>dev.clockwise.Partitions#restore(java.util.List)</include>
               <include>dev.clockwise.Placement</include>
+              <include>dev.clockwise.Placement#advanced()</include>
               <include>dev.clockwise.Placement#of(dev.clockwise.Topology)</include>
               <include>dev.clockwise.Placement#owner(byte[])</include>
-              <include>dev.clockwise.Placement#owner(byte[],int,int)</include>
               <include>dev.clockwise.Placement#owner(java.lang.String)</include>
-              <include>dev.clockwise.Placement#owner(java.nio.ByteBuffer)</include>
               <include>dev.clockwise.Placement#owner(java.util.UUID)</include>
               <include>dev.clockwise.Placement#owner(long)</include>
-              <include>dev.clockwise.Placement#ownerAt(dev.clockwise.Position)</include>
-              <include>dev.clockwise.Placement#ownerAt(long)</include>
               <include>dev.clockwise.Placement#owners(byte[])</include>
-              <include>dev.clockwise.Placement#owners(byte[],dev.clockwise.Node[])</include>
               <include>dev.clockwise.Placement#owners(byte[],int)</include>
-              <include>dev.clockwise.Placement#owners(byte[],int,int,dev.clockwise.Node[])</include>
-              <include>dev.clockwise.Placement#owners(byte[],int,int,int)</include>
               <include>dev.clockwise.Placement#owners(java.lang.String)</include>
-              <include>dev.clockwise.Placement#owners(java.lang.String,dev.clockwise.Node[])</include>
               <include>dev.clockwise.Placement#owners(java.lang.String,int)</include>
               <include>dev.clockwise.Placement#owners(java.util.UUID,int)</include>
               <include>dev.clockwise.Placement#owners(long,int)</include>
-              <include>dev.clockwise.Placement#ownership()</include>
               <include>dev.clockwise.Placement#plus(dev.clockwise.Node)</include>
               <include>dev.clockwise.Placement#plus(java.lang.String)</include>
               <include>dev.clockwise.Placement#ring(dev.clockwise.Node[])</include>
@@ -230,6 +221,21 @@
               <include>dev.clockwise.Placement#ring(java.util.Collection,dev.clockwise.Node[])</include>
               <include>dev.clockwise.Placement#topology()</include>
               <include>dev.clockwise.Placement#withLists(int)</include>
+              <include>dev.clockwise.Placement$Advanced</include>
+              <include>dev.clockwise.Placement$Advanced#explain(byte[],int)</include>
+              <include>dev.clockwise.Placement$Advanced#explain(java.lang.String,int)</include>
+              <include>dev.clockwise.Placement$Advanced#footprint()</include>
+              <include>dev.clockwise.Placement$Advanced#keyHash()</include>
+              <include>dev.clockwise.Placement$Advanced#owner(byte[],int,int)</include>
+              <include>dev.clockwise.Placement$Advanced#owner(java.nio.ByteBuffer)</include>
+              <include>dev.clockwise.Placement$Advanced#ownerAt(dev.clockwise.Position)</include>
+              <include>dev.clockwise.Placement$Advanced#ownerAt(long)</include>
+              <include>dev.clockwise.Placement$Advanced#owners(byte[],dev.clockwise.Node[])</include>
+              <include>dev.clockwise.Placement$Advanced#owners(byte[],int,int,dev.clockwise.Node[])</include>
+              <include>dev.clockwise.Placement$Advanced#owners(byte[],int,int,int)</include>
+              <include>dev.clockwise.Placement$Advanced#owners(java.lang.String,dev.clockwise.Node[])</include>
+              <include>dev.clockwise.Placement$Advanced#ownersAt(dev.clockwise.Position,int)</include>
+              <include>dev.clockwise.Placement$Advanced#ownersAt(long,dev.clockwise.Node[])</include>
               <include>dev.clockwise.PlacementRule</include>
               <include>dev.clockwise.PlacementRule#canonical()</include>
               <include>dev.clockwise.PlacementRule#type()</include>
@@ -285,6 +291,35 @@
               <include>dev.clockwise.imports.Pool#remarks()</include>
               <include>dev.clockwise.imports.Pool#topology()</include>
               <include>dev.clockwise.imports.Remark</include>
+              <include>dev.clockwise.jdbc.Resharding</include>
+              <include>dev.clockwise.jdbc.Resharding#preview()</include>
+              <include>dev.clockwise.jdbc.Resharding#run()</include>
+              <include>dev.clockwise.jdbc.Resharding#withMaxPause(java.time.Duration)</include>
+              <include>dev.clockwise.jdbc.Resharding#withMaxRowsPerSecond(long)</include>
+              <include>dev.clockwise.jdbc.Resharding#withProgress(java.util.function.Consumer)</include>
+              <include>dev.clockwise.jdbc.Resharding$Preview</include>
+              <include>dev.clockwise.jdbc.Resharding$Progress</include>
+              <include>dev.clockwise.jdbc.ShardSchema</include>
+              <include>dev.clockwise.jdbc.ShardSchema#adopt(java.util.Map)</include>
+              <include>dev.clockwise.jdbc.ShardSchema#byHash()</include>
+              <include>dev.clockwise.jdbc.ShardSchema#byModulo(java.util.List)</include>
+              <include>dev.clockwise.jdbc.ShardSchema#ddl(javax.sql.DataSource)</include>
+              <include>dev.clockwise.jdbc.ShardSchema#withTable(java.lang.String,java.lang.String)</include>
+              <include>dev.clockwise.jdbc.ShardStatus</include>
+              <include>dev.clockwise.jdbc.ShardingException</include>
+              <include>dev.clockwise.jdbc.Shards</include>
+              <include>dev.clockwise.jdbc.Shards#cancelResharding()</include>
+              <include>dev.clockwise.jdbc.Shards#dataSource()</include>
+              <include>dev.clockwise.jdbc.Shards#inTransaction(java.lang.Object,dev.clockwise.jdbc.TransactionWork)</include>
+              <include>dev.clockwise.jdbc.Shards#onEveryShard(dev.clockwise.jdbc.TransactionWork)</include>
+              <include>dev.clockwise.jdbc.Shards#open(java.util.Map)</include>
+              <include>dev.clockwise.jdbc.Shards#reshard(java.util.Map)</include>
+              <include>dev.clockwise.jdbc.Shards#shardingKey(java.util.function.Supplier)</include>
+              <include>dev.clockwise.jdbc.Shards#status()</include>
+              <include>dev.clockwise.jdbc.Shards#unfinishedResharding()</include>
+              <include>dev.clockwise.jdbc.Shards#withTimeout(java.time.Duration)</include>
+              <include>dev.clockwise.jdbc.TransactionWork</include>
+              <include>dev.clockwise.jdbc.TransactionWork#run(java.sql.Connection)</include>
               <include>dev.clockwise.load.BoundedLoad</include>
               <include>dev.clockwise.load.BoundedLoad#acquire(byte[])</include>
               <include>dev.clockwise.load.BoundedLoad#acquire(byte[],int,int)</include>
@@ -295,10 +330,7 @@
               <include>dev.clockwise.load.BoundedLoad#capacity(dev.clockwise.Node)</include>
               <include>dev.clockwise.load.BoundedLoad#capacity(dev.clockwise.Node,long)</include>
               <include>dev.clockwise.load.BoundedLoad#load(dev.clockwise.Node)</include>
-              <include>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.lang.Number)</include>
               <include>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.lang.Number,int)</include>
-              <include>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.lang.String)</include>
-              <include>dev.clockwise.load.BoundedLoad#of(dev.clockwise.Placement,java.math.BigDecimal)</include>
               <include>dev.clockwise.load.BoundedLoad#placement()</include>
               <include>dev.clockwise.load.BoundedLoad#release(dev.clockwise.Node)</include>
               <include>dev.clockwise.load.BoundedLoad#update(dev.clockwise.Placement)</include>
@@ -308,7 +340,6 @@
               <include>dev.clockwise.load.BoundedRing#acquire(java.util.UUID)</include>
               <include>dev.clockwise.load.BoundedRing#acquire(long)</include>
               <include>dev.clockwise.load.BoundedRing#acquireFirst(java.lang.String,java.util.function.Predicate)</include>
-              <include>dev.clockwise.load.BoundedRing#of(dev.clockwise.HashRing,java.lang.Number)</include>
               <include>dev.clockwise.load.BoundedRing#of(dev.clockwise.HashRing,java.lang.Number,int)</include>
               <include>dev.clockwise.load.BoundedRing$Lease</include>
               <include>dev.clockwise.load.BoundedRing$Lease#close()</include>
@@ -320,12 +351,9 @@
               <include>dev.clockwise.load.SubKeys#names(java.lang.String)</include>
               <include>dev.clockwise.load.SubKeys#of(int)</include>
               <include>dev.clockwise.load.SubKeys#withTagPrefixes(java.util.Collection)</include>
-              <include>dev.clockwise.placement.Arcs</include>
               <include>dev.clockwise.placement.BucketJumpRule</include>
               <include>dev.clockwise.placement.BucketJumpRule#BucketJumpRule(dev.clockwise.hash.PositionHash,int)</include>
               <include>dev.clockwise.placement.BucketJumpRule#withSalt(java.lang.String)</include>
-              <include>dev.clockwise.placement.ExpectedOwnership</include>
-              <include>dev.clockwise.placement.ExpectedOwnership#ownerAt(dev.clockwise.Position)</include>
               <include>dev.clockwise.placement.JumpBackRule</include>
               <include>dev.clockwise.placement.JumpBackRule#NATIVE</include>
               <include>dev.clockwise.placement.JumpBackRule#withSalt(java.lang.String)</include>
@@ -340,9 +368,6 @@
               <include>dev.clockwise.placement.ModuloRule#withSalt(java.lang.String)</include>
               <include>dev.clockwise.placement.NativeRule</include>
               <include>dev.clockwise.placement.NativeRule#withSalt(java.lang.String)</include>
-              <include>dev.clockwise.placement.Ownership</include>
-              <include>dev.clockwise.placement.Ownership#ownerAt(dev.clockwise.Position)</include>
-              <include>dev.clockwise.placement.Ownership#ownerAt(long)</include>
               <include>dev.clockwise.placement.RendezvousRule</include>
               <include>dev.clockwise.placement.RendezvousRule#NATIVE</include>
               <include>dev.clockwise.placement.RendezvousRule#withSalt(java.lang.String)</include>
@@ -380,9 +405,12 @@
               <include>dev.clockwise.router.LocalRouter#uri()</include>
               <include>dev.clockwise.router.LocalRouter$Option</include>
               <include>dev.clockwise.router.LocalRouter$Option#EXACT_SUBSCRIBERS</include>
+              <include>dev.clockwise.router.LocalRouter$Option#NO_SCRIPT_GUARD</include>
               <include>dev.clockwise.router.LocalRouter$Option#NO_SPOOL</include>
               <include>dev.clockwise.router.LocalRouter$Option#PARTIAL_MGET</include>
+              <include>dev.clockwise.router.LocalRouter$Option#RECORD_SCRIPTS</include>
               <include>dev.clockwise.router.LocalRouter$Option#SAME_NODE</include>
+              <include>dev.clockwise.router.LocalRouter$Option#SHARED_SUBSCRIBERS</include>
               <include>dev.clockwise.router.LocalRouter$Option#SPLIT_TRANSACTIONS</include>
               <include>dev.clockwise.router.Router</include>
               <include>dev.clockwise.router.Router#close()</include>
@@ -391,7 +419,6 @@
               <include>dev.clockwise.router.Router#connection()</include>
               <include>dev.clockwise.router.Router#delete(byte[])</include>
               <include>dev.clockwise.router.Router#delete(java.lang.String)</include>
-              <include>dev.clockwise.router.Router#fleet()</include>
               <include>dev.clockwise.router.Router#get(byte[])</include>
               <include>dev.clockwise.router.Router#get(java.lang.String)</include>
               <include>dev.clockwise.router.Router#health()</include>
@@ -400,7 +427,6 @@
               <include>dev.clockwise.router.Router#set(byte[],byte[])</include>
               <include>dev.clockwise.router.Router#set(byte[],byte[],java.time.Duration)</include>
               <include>dev.clockwise.router.Router#set(java.lang.String,java.lang.String)</include>
-              <include>dev.clockwise.router.fleet.Fleet</include>
               <include>dev.clockwise.router.fleet.FleetOptions</include>
               <include>dev.clockwise.router.fleet.FleetOptions#of(dev.clockwise.router.node.NodeOptions)</include>
               <include>dev.clockwise.router.fleet.FleetOptions#withReadPolicy(dev.clockwise.router.fleet.ReadPolicy)</include>
@@ -417,6 +443,7 @@
               <include>dev.clockwise.router.health.HealthCause</include>
               <include>dev.clockwise.router.health.HealthCause#CLUSTER_DOWN</include>
               <include>dev.clockwise.router.health.HealthCause#CREDENTIALS</include>
+              <include>dev.clockwise.router.health.HealthCause#DATA_LOST</include>
               <include>dev.clockwise.router.health.HealthCause#FOREIGN_SEED</include>
               <include>dev.clockwise.router.health.HealthCause#ISOLATED</include>
               <include>dev.clockwise.router.health.HealthCause#MOVE_STUCK</include>
@@ -447,19 +474,38 @@
               <include>dev.clockwise.router.node.NodeOptions#withTlsFiles(java.nio.file.Path,java.nio.file.Path,java.nio.file.Path)</include>
               <include>dev.clockwise.spymemcached.TopologyClient</include>
               <include>dev.clockwise.spymemcached.TopologyClient#connect(dev.clockwise.topology.TopologySource,net.spy.memcached.ConnectionFactory)</include>
+              <include>dev.clockwise.topology.RingFollower</include>
+              <include>dev.clockwise.topology.RingFollower#close()</include>
+              <include>dev.clockwise.topology.RingFollower#isBehind()</include>
+              <include>dev.clockwise.topology.RingFollower#problem()</include>
+              <include>dev.clockwise.topology.RingFollower#ring()</include>
+              <include>dev.clockwise.topology.RingFollower$Closer</include>
+              <include>dev.clockwise.topology.RingFollower$Closer#close(java.lang.Object)</include>
+              <include>dev.clockwise.topology.RingFollower$Opener</include>
+              <include>dev.clockwise.topology.RingFollower$Opener#open(dev.clockwise.Node)</include>
               <include>dev.clockwise.topology.StoreSource</include>
+              <include>dev.clockwise.topology.StoreSource#builder(java.lang.String)</include>
               <include>dev.clockwise.topology.StoreSource#close()</include>
               <include>dev.clockwise.topology.StoreSource#current()</include>
+              <include>dev.clockwise.topology.StoreSource$Builder</include>
+              <include>dev.clockwise.topology.StoreSource$Builder#localCopyIn(java.nio.file.Path)</include>
+              <include>dev.clockwise.topology.StoreSource$Builder#open()</include>
               <include>dev.clockwise.topology.TopologySource</include>
               <include>dev.clockwise.topology.TopologySource#close()</include>
               <include>dev.clockwise.topology.TopologySource#current()</include>
+              <include>dev.clockwise.topology.TopologySource#follow(dev.clockwise.topology.RingFollower$Opener,dev.clockwise.topology.RingFollower$Closer)</include>
+              <include>dev.clockwise.topology.TopologySource#follow(dev.clockwise.topology.RingFollower$Opener,dev.clockwise.topology.RingFollower$Closer,java.time.Duration)</include>
               <include>dev.clockwise.topology.TopologySource#open(java.lang.String)</include>
               <include>dev.clockwise.topology.TopologySource#open(java.nio.file.Path)</include>
               <include>dev.clockwise.topology.document.DocumentException</include>
+              <include>dev.clockwise.topology.document.DocumentFormat</include>
+              <include>dev.clockwise.topology.document.DocumentFormat#YAML</include>
               <include>dev.clockwise.topology.document.Revision</include>
               <include>dev.clockwise.topology.document.Revision#topology()</include>
               <include>dev.clockwise.topology.document.TopologyDocument</include>
+              <include>dev.clockwise.topology.document.TopologyDocument#parse(java.lang.String,java.lang.String)</include>
               <include>dev.clockwise.topology.document.TopologyDocument#read(java.nio.file.Path)</include>
+              <include>dev.clockwise.topology.document.TopologyDocument#write(dev.clockwise.Topology,dev.clockwise.topology.document.DocumentFormat)</include>
               <include>dev.clockwise.wire.resp.Value</include>
             </includes>
             <skipPomModules>false</skipPomModules>

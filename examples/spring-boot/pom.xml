@@ -18,7 +18,7 @@
     <dependency>
       <groupId>dev.clockwise</groupId>
       <artifactId>clockwise-router-shaded</artifactId>
-      <version>2.0.0</version>
+      <version>3.0.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

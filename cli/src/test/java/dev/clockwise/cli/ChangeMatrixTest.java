@@ -85,8 +85,6 @@ class ChangeMatrixTest {
             newer-release            force  force  force  force    ok      runs another release
             other-release-repair     -      ok     ok     ok       -       -
             replicated-repair        ok     -      -      -        -       -
-            rejected-field           -      -      never  never    -       rejects the field "cache"
-            unsupported-release      never  never  never  never    ok      older release than 1.4
             """;
 
     @RegisterExtension
@@ -271,9 +269,9 @@ class ChangeMatrixTest {
                 failOver("b");
                 requestRemoval();
             }
-            case "other-release", "newer-release", "unsupported-release" -> {
+            case "other-release", "newer-release" -> {
                 requestHarmlessChange();
-                connectRouterOfLevel(hazard.startsWith("other") ? 4 : hazard.startsWith("newer") ? 6 : 3);
+                connectRouterOfLevel(Release.LEVEL + (hazard.startsWith("other") ? -1 : 1));
             }
             case "refused-edit" -> {
                 serveAndEdit();
@@ -310,16 +308,12 @@ class ChangeMatrixTest {
             case "other-release-repair" -> {
                 requestRemoval();
                 fleet.kill("c");
-                connectRouterOfLevel(4);
+                connectRouterOfLevel(Release.LEVEL - 1);
             }
             case "replicated-repair" -> {
                 failOver("c");
                 requestRemoval();
-                connectRouterOfLevel(4);
-            }
-            case "rejected-field" -> {
-                request("", topology -> topology.withCache(true));
-                connectRouterOfLevel(4);
+                connectRouterOfLevel(Release.LEVEL - 1);
             }
             default -> throw new AssertionError(hazard);
         }
@@ -350,7 +344,7 @@ class ChangeMatrixTest {
         until(() -> !operator.revision().replication().orElseThrow().notInSync().isEmpty());
     }
 
-    /** Connects as a router that announces a release. The level of release 1.4 is 4. */
+    /** Connects as a router that announces a release. */
     private void connectRouterOfLevel(int level) throws IOException {
         // Without a version, the connection does not take part in a move, and does not delay it.
         connect("app/f" + level + "/0123abcd");

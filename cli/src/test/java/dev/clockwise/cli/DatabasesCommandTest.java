@@ -168,12 +168,8 @@ class DatabasesCommandTest {
 
     @Test
     @Tag("long")
-    void olderAndReroutingRoutersBlockTheChangeButEmbeddedOnesDoNot() throws Exception {
+    void reroutingRoutersBlockTheChangeButEmbeddedOnesDoNot() throws Exception {
         operator.startNodes(2, 1);
-        try (TestClient older = fleet.server("b").connect()) {
-            older.call("CLIENT SETNAME app/0123abcd,version:1");
-            assertThat(operator.run(2, RAISE + " --force").err()).contains("app/0123abcd runs an older release");
-        }
         fleet.add(Router.connect(fleet.add(TopologySource.open(fleet.topologyFile()))));
         until(() -> fleet.callNode("a", "CLIENT LIST").contains("clockwise-client"));
         ServedRouter rerouting = ServedRouter.start(fleet, fleet.topologyFile(), ", policy: reroute");

@@ -153,7 +153,7 @@ class ManualEditTest {
         ServedRouter router = startWithKeys(3);
         edit(topology -> topology.with(topology.node("a").orElseThrow().withWeight(2)));
         assertRefusedByBoth(router, "the servers have keys");
-        fleet.add(fleet.server("a").connect()).call("CLIENT SETNAME release-1.4/f4/0123abcd");
+        fleet.add(fleet.server("a").connect()).call("CLIENT SETNAME release-2.0/f5/0123abcd");
 
         String undo = "plan --apply --weight a=1 --address c="
                 + fleet.startNode("new").address();

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.clockwise.Node;
+import dev.clockwise.Sharding;
 import dev.clockwise.Topology;
+import dev.clockwise.router.fleet.FleetOptions;
+import dev.clockwise.router.node.NodeOptions;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
@@ -101,6 +104,9 @@ class OfferedNamesTest {
             if (field.endsWith("[]")) {
                 ArrayNode list = mapping.withArrayProperty(field.replace("[]", ""));
                 mapping = list.isEmpty() ? list.addObject() : (ObjectNode) list.get(0);
+            } else if (field.startsWith("placement(")) { // its type or dialect decides which fields it has
+                String[] selector = field.split("[(=)]", -1);
+                mapping = mapping.withObjectProperty("placement").put(selector[1], selector[2]);
             } else {
                 if (field.equals("reroute")) {
                     mapping.put("policy", "reroute"); // the section is rejected without it
@@ -225,6 +231,7 @@ class OfferedNamesTest {
             Topology topology = Topology.of(
                             Node.of("a").withAddress("127.0.0.1:" + a.port()),
                             Node.of("b").withAddress("127.0.0.1:" + b.port()))
+                    .withSharding(Sharding.of(List.of("k"), "a"))
                     .withReplicas(2);
             Revision replicated = ReplicationBootstrap.initialize(Revision.of(topology));
             collectAdminNames(Files.writeString(file, TopologyDocument.write(replicated, DocumentFormat.YAML)));
@@ -232,8 +239,11 @@ class OfferedNamesTest {
     }
 
     private void collectAdminNames(Path file) throws IOException, InterruptedException {
+        // The router reports when this file expires, although no node uses TLS.
+        Path certificate = Path.of("../redis/server/src/test/resources/tls/server.crt");
+        NodeOptions nodes = TestFleet.withLongTimeouts(NodeOptions.of("names")).withTlsFiles(certificate, null, null);
         RedisListenerOptions options = new RedisListenerOptions(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, TestFleet.routerOptions("names"))
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, FleetOptions.of(nodes))
                 .withHotKeys(HotKeyOptions.DEFAULT.withNamesShown());
         try (TopologySource source = TopologySource.open(file);
                 RedisListener listener = RedisListener.start(source, options);

@@ -95,13 +95,12 @@ class StatusAdviceTest {
     }
 
     @Test
-    void stalledMoveIsOneWarningAlsoAtARouterOfTheLastRelease() throws IOException {
+    void stalledMoveIsOneWarningForAllRouters() throws IOException {
         String cancel = "clockwise move -t t.yaml --cancel";
-        String lastRelease = serve(new Response().headline("working", "move", "33.3 % of keys are moving.", cancel));
-        String admins =
-                lastRelease + "," + serve(new Response().headline("warning", "move", "A move has stalled.", cancel));
+        Response stalled = new Response().headline("warning", "move", "A move has stalled.", cancel);
+        String admins = serve(stalled, stalled);
 
-        assertThat(status(lastRelease)).startsWith("WARNING").contains("next: " + cancel);
+        assertThat(status(admins)).startsWith("WARNING").contains("next: " + cancel);
         assertThat(advice(admins).findValuesAsString("title")).containsExactly("A move has stalled.");
         assertThat(commands(admins)).containsExactly(cancel);
     }
@@ -248,18 +247,14 @@ class StatusAdviceTest {
     }
 
     @Test
-    void moveOfRelease14IsShownWithoutAStateAndItsFieldsAreNotAddedTo() throws IOException {
+    void moveIsShownAndTheRoutersJsonIsPassedOnUnchanged() throws IOException {
         Response response = new Response();
-        response.fleet
-                .putObject("move")
-                .put("step", "copy")
-                .put("done", 1)
-                .put("total", 2)
-                .putArray("joining");
+        response.fleet.set("move", JsonMapper.shared().readTree("""
+                {"state": "running", "step": "copy", "done": 1, "total": 2, "joining": [], "leaving": []}"""));
         String admin = serve(response);
 
         assertThat(CommandRun.expecting(0, "status --admin " + admin).text())
-                .contains("move: step copy, 1 of about 2 keys");
+                .contains("move: running, step copy, 1 of about 2 keys");
         assertThat(CommandRun.expecting(0, "status --json --admin " + admin)
                         .json()
                         .at("/routers/0/status/clusters/0"))
@@ -324,7 +319,7 @@ class StatusAdviceTest {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** One router's report on three replicated nodes. Apart from its headlines, it has only the fields of release 1.4. */
+    /** One router's report on three replicated nodes. */
     private static final class Response {
         final ObjectNode fleet = (ObjectNode) JsonMapper.shared().readTree("""
                 {"cluster": "cache", "backend": "replicated", "version": 7,
@@ -335,7 +330,8 @@ class StatusAdviceTest {
                             "problems": []},
                  "headlines": [{"level": "well", "kind": "well", "title": "All is well.", "text": "", "since": null,
                                 "command": ""}],
-                 "nodes": [], "routers": [], "move": null, "refills": [], "rejectionHistory": []}
+                 "nodes": [], "routers": [], "move": null, "refills": [], "rejectionHistory": [],
+                 "scriptNotices": []}
                 """);
 
         Response() {

@@ -80,7 +80,7 @@ final class StatusText {
         VersionReport lastMove = cluster.lastMove();
         if (move != null) {
             boolean hasProgress = move.done() > 0 || move.total() > 0;
-            terminal.println("move: " + (move.state() == null ? "" : move.state() + ", ") + "step " + move.step()
+            terminal.println("move: " + move.state() + ", step " + move.step()
                     + (hasProgress
                             ? ", " + progress(move.done(), move.total()) + (cluster.isCluster() ? " slots" : " keys")
                             : ""));

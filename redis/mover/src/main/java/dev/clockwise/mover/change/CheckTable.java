@@ -68,8 +68,6 @@ final class CheckTable {
             row(ServedOwnersChecks.OTHER_OWNERS, NEEDS_FORCE, NONE, CREATE, RESTORE),
             row(DocumentChecks.INVALID_ADDRESSES, NEEDS_FORCE, NONE, APPLY),
             row(DocumentChecks.FEWER_DATABASES, REFUSE, NONE, APPLY, ROLLBACK, CREATE),
-            row(ReleaseChecks.REJECTED_DOCUMENT, REFUSE, NEEDS_FORCE, MOVE, APPLY, ROLLBACK),
-            row(ReleaseChecks.REJECTED_DOCUMENT, REFUSE, NONE, CREATE, RESTORE),
             row(ReleaseChecks.OTHER_RELEASE, NEEDS_FORCE, NOTE, MOVE, APPLY, ROLLBACK),
             row(DatabaseCountChecks.UNSERVABLE, REFUSE, NONE, APPLY, ROLLBACK, CREATE, RESTORE),
             row(DatabaseCountChecks.MISPLACED_KEYS, NEEDS_FORCE, NEEDS_FORCE, APPLY, ROLLBACK, CREATE, RESTORE),

@@ -13,34 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntPredicate;
 
 /** Keeps the topology unchanged while routers of several releases serve it, except for repairs. */
 final class ReleaseChecks {
     private static final int MAX_LISTED = 3;
-    private static final int LEVEL_OF_1_4 = 4;
-    private static final Check.Probe<Routers> ROUTERS = ReleaseChecks::readRouters;
 
     /** A router of another major or minor release is connected. */
-    static final Check<Routers> OTHER_RELEASE = new Check<>(ROUTERS, ReleaseChecks::otherRelease);
-
-    /** A connected router may be unable to read the next document. */
-    static final Check<Routers> REJECTED_DOCUMENT = new Check<>(ROUTERS, ReleaseChecks::rejectedDocument);
+    static final Check<Routers> OTHER_RELEASE = new Check<>(ReleaseChecks::readRouters, ReleaseChecks::otherRelease);
 
     /**
      * The routers at the fleet's servers.
      *
      * @param unlisted the running servers that have not listed their clients
-     * @param isUnanswered whether servers were asked, may be running, and none has listed its clients
      * @param isRepair whether the change is a repair, which is allowed beside routers of another release
      */
-    record Routers(List<String> names, List<Node> unlisted, boolean isUnanswered, boolean isRepair) {
-        List<String> withLevel(IntPredicate level) {
-            return names.stream()
-                    .filter(name -> level.test(Release.levelOf(name)))
-                    .toList();
-        }
-    }
+    record Routers(List<String> names, List<Node> unlisted, boolean isRepair) {}
 
     private ReleaseChecks() {}
 
@@ -60,10 +47,6 @@ final class ReleaseChecks {
         return new Routers(
                 seen.routers().map(Presence::router).distinct().sorted().toList(),
                 unlisted,
-                listed.isEmpty()
-                        && (!unlisted.isEmpty()
-                                || contacts.values().stream()
-                                        .anyMatch(contact -> contact.status() == ServerSurvey.Status.SILENT)),
                 onlyReplacesDeadNodes(change, contacts)
                         || ServedOwnersChecks.findServedIfUndone(change, servers)
                                 .filter(served -> served.topology().equalsIgnoringEpoch(change.after()))
@@ -80,16 +63,18 @@ final class ReleaseChecks {
                         .toList();
             }
         } catch (IllegalArgumentException | MoveException unreadable) {
-            return new Routers(List.of(), List.of(), true, false);
+            return new Routers(List.of(), List.of(), false);
         }
-        return new Routers(names, List.of(), false, false);
+        return new Routers(names, List.of(), false);
     }
 
     private static List<Problem> otherRelease(Change change, Routers routers) {
         if (!change.changesRevision() || routers.isRepair) {
             return List.of();
         }
-        List<String> others = routers.withLevel(level -> level != Release.LEVEL);
+        List<String> others = routers.names.stream()
+                .filter(name -> Release.levelOf(name) != Release.LEVEL)
+                .toList();
         if (others.isEmpty()) {
             return Problem.unchecked("could not list the routers at node " + Problem.listIds(routers.unlisted), "")
                     .onlyIf(!routers.unlisted.isEmpty());
@@ -98,34 +83,6 @@ final class ReleaseChecks {
                 "router " + Formatting.list(others, MAX_LISTED) + " runs another release than this command ("
                         + Release.CURRENT + ")",
                 "finish the upgrade first (docs/guides/upgrade.md)"));
-    }
-
-    private static List<Problem> rejectedDocument(Change change, Routers routers) {
-        boolean addsCacheField = change.after().isCache()
-                && (change.kind() == Change.Kind.RESTORE || !change.before().isCache());
-        if (addsCacheField) {
-            List<String> older = routers.withLevel(level -> level <= LEVEL_OF_1_4);
-            return older.isEmpty()
-                    ? Problem.unchecked(
-                                    "no server has listed its routers, and one of an older release would reject the field \"cache\"",
-                                    "check the network and the nodes' credentials")
-                            .onlyIf(routers.isUnanswered)
-                    : List.of(refusal(older, "an older release, which rejects the field \"cache\""));
-        }
-        // The fields that earlier releases accept are not known.
-        List<String> unsupported = routers.withLevel(level -> level < LEVEL_OF_1_4);
-        return unsupported.isEmpty()
-                        || !change.changesRevision()
-                        || change.kind() == Change.Kind.CREATE
-                        || change.kind() == Change.Kind.RESTORE
-                        || routers.isRepair
-                ? List.of()
-                : List.of(refusal(unsupported, "an older release than 1.4, which may reject the new document"));
-    }
-
-    private static Problem refusal(List<String> routers, String release) {
-        return Problem.found(
-                "router " + Formatting.list(routers, MAX_LISTED) + " runs " + release, "upgrade or stop it first");
     }
 
     /** Returns whether the change only removes dead nodes, or replaces them or their servers. */

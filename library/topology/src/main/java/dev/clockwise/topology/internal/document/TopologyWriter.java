@@ -55,10 +55,10 @@ public final class TopologyWriter {
         header.number("epoch", topology.epoch())
                 .raw("placement", formatPlacement(topology))
                 .number("replicas", topology.replicas());
-        if (topology.databases() > 1) { // releases before 1.3 reject the field
+        if (topology.databases() > 1) {
             header.number("databases", topology.databases());
         }
-        if (topology.isCache()) { // release 1.4 rejects the field
+        if (topology.isCache()) {
             header.raw("cache", "true");
         }
         boolean empty = topology.nodes().isEmpty();

@@ -8,10 +8,8 @@ import dev.clockwise.router.internal.fence.ReservedKeys;
 import dev.clockwise.router.internal.node.NodeAddress;
 import dev.clockwise.router.internal.node.NodeClient;
 import dev.clockwise.topology.internal.text.Runbook;
-import dev.clockwise.wire.internal.reply.ClientEntry;
 import dev.clockwise.wire.internal.reply.EvictionScope;
 import dev.clockwise.wire.internal.reply.InfoReply;
-import dev.clockwise.wire.internal.reply.Release;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -211,34 +209,15 @@ public final class DataLossDetector {
 
     private CompletableFuture<?> suspectOrDismiss(
             Server server, Loss loss, InfoReply memory, List<String> fields, NodeClient client) {
-        CompletableFuture<Boolean> explained =
-                !memory.has("maxmemory_policy") || EvictionScope.of(memory) == EvictionScope.ALL_KEYS
-                        ? CompletableFuture.completedFuture(true)
-                        : mayBeUnrecordedFlush(loss, client);
-        return explained.thenCompose(dismiss -> {
-            if (dismiss) {
-                // The explanation may no longer apply when another router reads the fields.
-                return client.execute("HDEL", ReservedKeys.REPLICATION, fields);
-            }
-            // Redis 7.4 and newer serve other connections while the flushing one waits for the memory to be freed.
-            if (memory.number("lazyfree_pending_objects") == 0) {
-                server.suspicion = new Suspicion(loss.noticedAt(), nanoClock.getAsLong() + GRACE_PERIOD.toNanos());
-            }
-            return CompletableFuture.completedFuture(null);
-        });
-    }
-
-    /** Returns whether the server was flushed, and has a router of a release that does not record its flushes. */
-    private static CompletableFuture<Boolean> mayBeUnrecordedFlush(Loss loss, NodeClient client) {
-        return loss.restarted()
-                ? CompletableFuture.completedFuture(false)
-                : client.clients()
-                        .thenApply(clients -> clients.stream()
-                                .map(ClientEntry::name)
-                                .anyMatch(name -> name.hasVersion()
-                                        && !name.isMover()
-                                        && Release.levelOf(name.owner()) < RouterFlush.FIRST_LEVEL))
-                        .exceptionally(denied -> false);
+        if (!memory.has("maxmemory_policy") || EvictionScope.of(memory) == EvictionScope.ALL_KEYS) {
+            // The mark may have been evicted. The policy may have changed by the time another router reads the fields.
+            return client.execute("HDEL", ReservedKeys.REPLICATION, fields);
+        }
+        // Redis 7.4 and newer serve other connections while the flushing one waits for the memory to be freed.
+        if (memory.number("lazyfree_pending_objects") == 0) {
+            server.suspicion = new Suspicion(loss.noticedAt(), nanoClock.getAsLong() + GRACE_PERIOD.toNanos());
+        }
+        return DONE;
     }
 
     private void report(Node node, Server server, Loss loss, String runId) {

@@ -16,9 +16,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RouterFlush {
 
-    /** The level of the first release that writes the record, which is 2.0. */
-    static final int FIRST_LEVEL = 5;
-
     private RouterFlush() {}
 
     /**

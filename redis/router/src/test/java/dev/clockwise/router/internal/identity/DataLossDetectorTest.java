@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.clockwise.Node;
 import dev.clockwise.router.health.HealthProblem;
 import dev.clockwise.router.internal.node.NodeClient;
-import dev.clockwise.wire.internal.reply.ClientName;
 import dev.clockwise.wire.resp.Value;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +36,6 @@ class DataLossDetectorTest {
     private Duration elapsed = Duration.ZERO;
     private String runId = "run-1";
     private long keys;
-    private String clientName = "";
     private String memory = "maxmemory:0\nmaxmemory_policy:noeviction";
 
     @BeforeEach
@@ -185,21 +183,6 @@ class DataLossDetectorTest {
         assertCounts(count);
     }
 
-    @ParameterizedTest
-    @CsvSource({"router/f4/0123abcd, 0", "router/f5/0123abcd, 1"})
-    void flushDoesNotCountWhileAnOlderRouterIsConnectedButAnEmptyRestartDoes(String router, int count) {
-        clientName = new ClientName(router, 1).toString();
-        hash.clear();
-        runChecks();
-        clientName = "";
-        runChecks();
-        assertCounts(count);
-
-        clientName = new ClientName(router, 1).toString();
-        restart("run-2", Map.of());
-        assertCounts(count + 1);
-    }
-
     @Test
     void emptyServerAtANewAddressDoesNotCountEvenIfItsFirstReadIsSlow() {
         Node replaced = NODE.withAddress("redis://127.0.0.1:2");
@@ -266,13 +249,12 @@ class DataLossDetectorTest {
     private CompletableFuture<Value> execute(byte[]... command) {
         List<String> words =
                 Arrays.stream(command).map(word -> new String(word, UTF_8)).toList();
-        String reply = words.get(0).equals("CLIENT") ? "id=1 name=" + clientName + " db=0\n" : memory;
         switch (words.get(0)) {
             case "HSET" -> hash.put(words.get(2), words.get(3));
             case "HDEL" -> words.forEach(hash::remove);
             default -> {}
         }
-        return CompletableFuture.completedFuture(new Value.Text(reply.getBytes(UTF_8)));
+        return CompletableFuture.completedFuture(new Value.Text(memory.getBytes(UTF_8)));
     }
 
     private static Optional<String> detailOf(DataLossDetector detector) {

@@ -90,7 +90,6 @@ public record FleetStatus(
 
     public FleetStatus {
         Objects.requireNonNull(health);
-        scriptNotices = Objects.requireNonNullElse(scriptNotices, List.of()); // absent in 1.4
     }
 
     CommandTarget target() {

@@ -75,8 +75,7 @@ public record Headline(
 
     /** Returns whether {@code clockwise status} reports a warning for this headline, although all keys are served. */
     public boolean isAlert() {
-        // A router of release 1.4 marks a stalled move only by the command that cancels it.
-        boolean isStalledMove = kind.equals("move") && (level == Level.WARNING || !command.isEmpty());
+        boolean isStalledMove = kind.equals("move") && level == Level.WARNING;
         return isStalledMove || ALERT_KINDS.contains(kind);
     }
 

@@ -13,13 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A move that has not ended. Its progress is the last one that the mover reported.
  *
- * @param state null at a router of release 1.4
  * @param joining the servers that own no keys until the cutover
  * @param leaving the ids of the nodes that own no keys after it
  * @param movement the keys that change their owner; null after the cutover
  */
 public record MoveStatus(
-        @Nullable MoveState state,
+        MoveState state,
         String step,
         long done,
         long total,
@@ -29,10 +28,6 @@ public record MoveStatus(
 
     public record JoiningNode(
             String id, @Nullable String address, @Nullable String zone) {}
-
-    public MoveStatus {
-        leaving = Objects.requireNonNullElse(leaving, List.of()); // absent in 1.4
-    }
 
     /** Returns the unfinished move, or null. */
     static @Nullable MoveStatus of(FleetSnapshot fleet, int maxNodes) {

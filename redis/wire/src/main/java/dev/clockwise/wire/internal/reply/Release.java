@@ -9,10 +9,10 @@ import java.util.regex.Pattern;
  */
 public final class Release {
     /** The major and minor version that has {@link #LEVEL}. */
-    public static final String CURRENT = "2.0";
+    public static final String CURRENT = "3.0";
 
     /** The level of this release. */
-    public static final int LEVEL = 5;
+    public static final int LEVEL = 6;
 
     private static final Pattern PROCESS_NAME = Pattern.compile(".*/f(\\d{1,9})/[0-9a-f]{8}");
 
