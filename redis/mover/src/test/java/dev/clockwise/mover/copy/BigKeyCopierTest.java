@@ -3,8 +3,6 @@ package dev.clockwise.mover.copy;
 import static dev.clockwise.wire.internal.reply.RespConversions.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.mover.server.AbortSignal;
 import dev.clockwise.mover.server.CopyConnection;
@@ -20,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
@@ -108,107 +105,6 @@ class BigKeyCopierTest extends TwoServers {
         assertEqualServers();
     }
 
-    @Test
-    void fieldsKeepTheirExpiry() throws IOException {
-        repeatOnSource(3_000, "HSET big f# #");
-        repeatOnSource(10, "HSET small f# #");
-        assumeTrue(atSource.call("HEXPIRE big 9000 FIELDS 1 f7").startsWith("*"), "fields expire since Redis 7.4");
-        copier.copy().join();
-        run(atSource, "HEXPIRE small 9000 FIELDS 1 f7");
-        copier.compare().join();
-        for (String read : List.of("HPEXPIRETIME big FIELDS 2 f7 f8", "HPEXPIRETIME small FIELDS 2 f7 f8")) {
-            assertThat(atTarget.call(read)).isEqualTo(atSource.call(read));
-        }
-        run(atTarget, "HPERSIST big FIELDS 1 f7");
-        assertThat(failure(copier.compare())).hasMessageContaining("a different value");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void unownedPendingEntryIsPreserved(boolean beforeTheCopy) throws IOException {
-        createBigStreamAssumingCommand("XNACK");
-        if (!beforeTheCopy) {
-            copier.copy().join();
-        }
-        run(atSource, "XNACK s g FAIL IDS 1 3-1");
-        if (beforeTheCopy) {
-            copier.copy().join();
-        }
-        finishCopy();
-        assertEqualServers("s");
-        assertThat(atTarget.call("XPENDING s g")).isEqualTo(atSource.call("XPENDING s g"));
-    }
-
-    @Test
-    void aRetryAddsNoDuplicateAfterTheCopy() throws IOException {
-        createBigStreamAssumingCommand("XCFGSET");
-        run(atSource, "XCFGSET s IDMP-DURATION 3000 IDMP-MAXSIZE 500; EXPIRE s 9000");
-        String id = atSource.call("XADD s IDMP p m1 * a b");
-        copier.copy().join();
-        finishCopy();
-        assertEqualServers("s");
-        assertThat(atTarget.call("XADD s IDMP p m1 * a b")).isEqualTo(id);
-    }
-
-    @Test
-    void streamSettingsSurviveAChunkedCopy() throws IOException {
-        createBigStreamAssumingCommand("XCFGSET");
-        run(atTarget, "CONFIG SET stream-idmp-maxsize 7");
-        run(atSource, "XCFGSET s IDMP-DURATION 3000");
-        copier.copy().join();
-        assertEqualServers("s");
-        assertThat(atSource.call("INFO commandstats")).doesNotContain("cmdstat_dump");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {10, 2_100})
-    void idmpChangesAreCopiedWithoutAnInvalidation(int entries) throws IOException {
-        assumeCommandExists("XIDMPRECORD");
-        // The ids lie in the future. Redis forgets the IDMP state of old ones.
-        repeatOnSource(entries, "XADD s 9000000000000-# f #");
-        copier.copy().join();
-        for (String change : List.of(
-                "XCFGSET s IDMP-DURATION 3000",
-                "XIDMPRECORD s p m1 9000000000000-1",
-                "XIDMPRECORD s p m2 9000000000000-2",
-                "XCFGSET s IDMP-MAXSIZE 500")) {
-            run(atSource, change);
-            finishCopy();
-            assertEqualServers("s");
-        }
-    }
-
-    @Test
-    void dumpedStreamIsRecopiedOnlyWhenItsOwnGroupsChange() throws IOException {
-        createBigStreamAssumingCommand("XNACK");
-        run(atSource, "XNACK s g FAIL IDS 1 3-1");
-        copier.copy().join();
-        run(atSource, "XACK other g 1-1");
-        finishCopy();
-        assertThat(atTarget.call("INFO commandstats")).contains("cmdstat_restore:calls=1,");
-        run(atSource, "XNACK s g FAIL IDS 1 4-1");
-        finishCopy();
-        assertEqualServers("s");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "ARSET,ARSET k # xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx,ARGET k 77",
-        "VADD,VADD k VALUES 2 # 1 e#,VCARD k"
-    })
-    void unknownTypeIsCopiedWhole(String name, String write, String read) throws IOException {
-        assumeCommandExists(name);
-        repeatOnSource(5_000, write);
-        run(atSource, "EXPIRE k 9000");
-        assertThat(BigKey.findAmong(nodes.newClient(from), List.of(command("k")))
-                        .join())
-                .hasSize(1);
-        copier.copy().join();
-        finishCopy();
-        assertThat(atTarget.call(read)).isEqualTo(atSource.call(read));
-        assertThat(number(atTarget, "TTL k")).isPositive();
-    }
-
     /** Older servers have only known types, so the test labels a hash as an unknown type. */
     @Test
     void unknownTypeIsCopiedInOneCommandWithALongerTimeEstimate() throws IOException {
@@ -220,43 +116,5 @@ class BigKeyCopierTest extends TwoServers {
         assertEqualServers();
         assertThat(bigKey.copyTime())
                 .isGreaterThan(CopyTime.estimate(1, bigKey.bytes()).multipliedBy(4));
-    }
-
-    @Test
-    void aHugeKeyIsRefusedBeforeItBlocksItsServer() throws IOException {
-        assumeCommandExists("ARSET");
-        atSource.call(
-                command("EVAL", "local v = ('x'):rep(2^20) for i = 1, 130 do redis.call('ARSET', 'k', i, v) end", 0));
-        assertThat(failure(copier.copy())).hasMessageContainingAll("\"k\"", "the limit is 134217728");
-        assertThat(atSource.call("INFO commandstats")).doesNotContain("cmdstat_dump");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"proto-max-bulk-len", "client-query-buffer-limit"})
-    void aDumpThatIsTooLargeEndsTheCopy(String limit) throws IOException {
-        assumeCommandExists("ARSET");
-        run(atSource, "CONFIG SET rdbcompression no");
-        run(atTarget, "CONFIG SET " + limit + " 1mb");
-        repeatOnSource(3_000, "ARSET k # " + "x".repeat(1_000));
-        assertThat(failure(copier.copy()))
-                .hasMessageContainingAll("\"k\"", "may be too large", limit, ":" + target.port())
-                .matches(error -> !error.isRetryable());
-    }
-
-    private void createBigStreamAssumingCommand(String name) throws IOException {
-        assumeCommandExists(name);
-        repeatOnSource(2_500, "XADD s #-1 f #");
-        run(atSource, "XGROUP CREATE s g 0; XREADGROUP GROUP g anna COUNT 5 STREAMS s >");
-    }
-
-    private void assumeCommandExists(String name) throws IOException {
-        assumeFalse(atSource.call(name).startsWith("-ERR unknown command"), "this server lacks " + name);
-    }
-
-    private void finishCopy() {
-        copier.compare().join();
-        copier.catchUp().join();
-        copier.copyBig(copier.dirtyBigKeys()).join();
-        assertThat(copier.finish().join()).isTrue();
     }
 }

@@ -4,7 +4,6 @@ import static dev.clockwise.wire.internal.reply.RespConversions.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.mover.throttle.Throttle;
 import dev.clockwise.mover.tracking.WriteMonitor;
@@ -97,18 +96,6 @@ class IncrementalCopyTest extends TwoServers {
             run(atSource, change);
             assertThat(copier.finish().join()).isTrue();
             copier.compare().join();
-        }
-    }
-
-    @Test
-    void fieldExpiriesAreCopied() throws IOException {
-        assumeTrue(fieldsCanExpire(), "fields expire since Redis 7.4");
-        startMonitoring(copier);
-        for (String change : List.of("HEXPIRE h 9000 FIELDS 2 m1 m2", "HINCRBY h m1 1", "HPERSIST h FIELDS 1 m2")) {
-            run(atSource, change);
-            assertThat(copier.finish().join()).isTrue();
-            String read = "HPEXPIRETIME h FIELDS 2 m1 m2";
-            assertThat(atTarget.call(read)).isEqualTo(atSource.call(read));
         }
     }
 

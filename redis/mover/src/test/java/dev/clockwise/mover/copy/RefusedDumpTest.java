@@ -1,31 +1,23 @@
 package dev.clockwise.mover.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.clockwise.local.RedisBinary;
-import dev.clockwise.testkit.RedisServer;
-import dev.clockwise.testkit.TestClient;
+import dev.clockwise.testkit.OtherServers;
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The target is Redis 6.2, so it refuses the DUMP of the source. */
+/** The source is Redis 8, and the target is Redis 6.2, which refuses its DUMP. */
 @Tag("long")
 class RefusedDumpTest extends TwoServers {
 
     RefusedDumpTest() throws IOException, InterruptedException {
-        super(RedisBinary.bundled());
-    }
-
-    @BeforeEach
-    void needsANewerSource() {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        super(OtherServers.redis8(), RedisBinary.bundled());
     }
 
     @ParameterizedTest
@@ -76,10 +68,7 @@ class RefusedDumpTest extends TwoServers {
         "ARSET k 0 v, array"
     })
     void unsupportedKeyFailsTheCopyWithItsName(String commands, String unsupportedFeature) throws IOException {
-        for (String command : commands.split("; ", -1)) {
-            atSource.send(TestClient.request(TestClient.splitArguments(command)));
-            assumeTrue(atSource.read()[0] != '-', "the source is too old for " + command);
-        }
+        run(atSource, commands);
         assertThat(failure(copier.copy())).hasMessageContainingAll("the key \"k\"", unsupportedFeature, "node \"t\"");
     }
 }

@@ -6,13 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.clockwise.local.RedisBinary;
 import dev.clockwise.router.internal.script.GuardMode;
 import dev.clockwise.router.internal.script.Script;
 import dev.clockwise.router.internal.script.ScriptReport;
 import dev.clockwise.router.internal.script.ScriptWrapper;
 import dev.clockwise.router.testing.ReplicatedRouter;
 import dev.clockwise.router.testing.TestFleet;
+import dev.clockwise.testkit.OtherServers;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.topology.internal.document.Member;
@@ -50,7 +50,6 @@ class ScriptKeyFallbackTest {
     @CsvSource(delimiter = '|', textBlock = """
             RPOPLPUSH list out                                  | list out
             lmove list out LEFT RIGHT                           | list out
-            BLMOVE list out LEFT RIGHT 0                        | list out
             RENAME list out                                     | list out
             COPY list out                                       | list out
             SMOVE set out 1                                     | set out
@@ -66,9 +65,6 @@ class ScriptKeyFallbackTest {
             LMPOP 3 none1 none2 list LEFT                       | none1 none2 list
             ZMPOP 2 none zset MIN COUNT 1                       | none zset
             BLMPOP 0 2 none list LEFT                           | none list
-            BLPOP none1 none2 list 0                            | none1 none2 list
-            BZPOPMIN none zset 0                                | none zset
-            MSETEX 2 one v two v EX 100                         | one two
             XGROUP CREATE stream other 0                        | stream
             XREADGROUP GROUP streams streams STREAMS stream >   | stream
             XCLAIM stream streams consumer 0 1-1                | stream
@@ -79,8 +75,29 @@ class ScriptKeyFallbackTest {
             ZUNION 1 zset                                       | ''
             """)
     void wrapperReportsTheWrittenKeysAndNoOtherArguments(String command, String expectedKeys) throws IOException {
-        assumeTrue(runsInScripts(command), "this server version does not run the command in a script");
-        for (RedisServer server : List.of(serverWithoutCommand, serverDenyingCommand)) {
+        assumeTrue(!command.contains("MPOP") || RedisServer.version().isAtLeast(7, 0), "the command needs Redis 7.0");
+        assertReportsKeys(command, expectedKeys, serverWithoutCommand, serverDenyingCommand);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            BLMOVE list out LEFT RIGHT 0                        | list out
+            BLPOP none1 none2 list 0                            | none1 none2 list
+            BZPOPMIN none zset 0                                | none zset
+            MSETEX 2 one v two v EX 100                         | one two
+            """)
+    @Tag("long")
+    void wrapperReportsTheKeysOfCommandsThatOnlyNewerServersRunInScripts(String command, String expectedKeys)
+            throws Exception {
+        RedisServer without = fleet.add(RedisServer.start(OtherServers.redis8(), WITHOUT_COMMAND));
+        RedisServer denying = fleet.add(RedisServer.start(OtherServers.redis8()));
+        assertThat(denying.call("ACL SETUSER default -command")).isEqualTo("+OK\r\n");
+        assertReportsKeys(command, expectedKeys, without, denying);
+    }
+
+    private static void assertReportsKeys(String command, String expectedKeys, RedisServer... servers)
+            throws IOException {
+        for (RedisServer server : servers) {
             try (TestClient client = server.connect()) {
                 for (String line : List.of(
                         "FLUSHALL",
@@ -111,16 +128,6 @@ class ScriptKeyFallbackTest {
                         .isEqualTo(expectedKeys);
             }
         }
-    }
-
-    private static boolean runsInScripts(String command) {
-        RedisBinary server = RedisServer.version();
-        return switch (command.split(" ", 2)[0]) {
-            case "LMPOP", "ZMPOP", "BLMPOP" -> server.isAtLeast(7, 0);
-            case "BLMOVE", "BLPOP", "BZPOPMIN" -> server.isAtLeast(7, 2);
-            case "MSETEX" -> server.product().equals("Valkey") ? server.isAtLeast(9, 1) : server.isAtLeast(8, 4);
-            default -> true;
-        };
     }
 
     @Test
