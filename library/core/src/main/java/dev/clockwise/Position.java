@@ -1,6 +1,7 @@
 package dev.clockwise;
 
 import java.math.BigInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in a hash space: an unsigned integer below 2^128.
@@ -89,6 +90,18 @@ public record Position(long high, long low) implements Comparable<Position> {
     static BigInteger unsigned(long bits) {
         BigInteger signed = BigInteger.valueOf(bits);
         return bits >= 0 ? signed : signed.add(TWO_64);
+    }
+
+    // The generated method is several times slower until the optimizing compiler has run, and comparing two topologies
+    // of a Redis Cluster calls it for each slot.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Position position && high == position.high && low == position.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(high) + Long.hashCode(low);
     }
 
     @Override
