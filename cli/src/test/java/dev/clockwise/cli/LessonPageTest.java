@@ -49,11 +49,13 @@ class LessonPageTest extends InBrowser {
         browser.resize(width, height);
         browser.emulatePreferences(scheme, false);
         Set<String> ringBounds = new HashSet<>();
+        StringBuilder lesson = new StringBuilder();
         for (String scene : SCENES) {
             open(scene, 1);
             ringBounds.add(browser.eval(
                             "JSON.stringify(document.querySelector('.stage > figure .disc').getBoundingClientRect())")
                     .asString());
+            lesson.append(text(".stage").toLowerCase(Locale.ROOT));
             assertReadable();
             assertThat(text(".say").split(" ", -1)).as(scene).hasSizeLessThanOrEqualTo(40);
             assertThat(texts(".heads + .rows")).as("%s: column heads", scene).hasSameSizeAs(texts(".rows"));
@@ -72,6 +74,9 @@ class LessonPageTest extends InBrowser {
                 .as("each name fits its tab")
                 .isTrue();
         assertThat(ringBounds).as("the ring stays in its place").hasSize(1);
+        assertThat(lesson)
+                .contains("modulo hashing", "consistent hashing", "virtual nodes", "weight", "replicas", "hot key")
+                .contains("resharding", "rendezvous", "jump");
     }
 
     @ParameterizedTest
@@ -129,18 +134,6 @@ class LessonPageTest extends InBrowser {
         await("[data-scene=arrival]");
         // Two scenes are omitted, and the last tab is "Your nodes".
         assertThat(texts(".time a")).hasSize(SCENES.size() - 1).doesNotContain("Miss", "Memory");
-    }
-
-    @Test
-    void theLessonNamesTheStandardConcepts() {
-        StringBuilder lesson = new StringBuilder();
-        for (String scene : SCENES) {
-            open(scene, 1);
-            lesson.append(text(".stage").toLowerCase(Locale.ROOT));
-        }
-        assertThat(lesson)
-                .contains("modulo hashing", "consistent hashing", "virtual nodes", "weight", "replicas", "hot key")
-                .contains("resharding", "rendezvous", "jump");
     }
 
     @Test

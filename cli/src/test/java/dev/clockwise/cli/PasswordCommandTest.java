@@ -103,10 +103,8 @@ class PasswordCommandTest {
     private Path folder = Path.of("");
 
     private static Process startInPseudoTerminal(String redirection) throws IOException {
-        String java = "env -u CLOCKWISE_TTY "
-                + Path.of(System.getProperty("java.home", ""), "bin", "java")
-                + " -cp '" + System.getProperty("java.class.path", "")
-                + "' dev.clockwise.cli.Clockwise password" + redirection;
+        String java =
+                "env -u CLOCKWISE_TTY " + ClockwiseJvm.shellCommand(ClockwiseJvm.command()) + " password" + redirection;
         return new ProcessBuilder("/usr/bin/script", "-qec", java, "/dev/null")
                 .redirectErrorStream(true)
                 .start();

@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 final class RunbookRun {
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
-    private static final String PREAMBLE =
-            "set -euo pipefail\nclockwise() { \"$JAVA\" -Xmx256m -XX:TieredStopAtLevel=1 " + RunbookRun.class.getName()
-                    + " \"$@\"; }\nserver_cli() { redis-cli -e -u \"$@\"; }\n";
+    private static final String PREAMBLE = "set -euo pipefail\nclockwise() { "
+            + ClockwiseJvm.shellCommand(ClockwiseJvm.command(RunbookRun.class, "-Xmx256m"))
+            + " \"$@\"; }\nserver_cli() { redis-cli -e -u \"$@\"; }\n";
 
     private final Deque<String> blocks = new ArrayDeque<>();
     private final ProcessBuilder shell;
@@ -39,8 +39,6 @@ final class RunbookRun {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        set("JAVA", Path.of(System.getProperty("java.home"), "bin", "java"));
-        set("CLASSPATH", System.getProperty("java.class.path"));
         set("CLOCKWISE_ASK", "loopback");
         set("NODE_OPTIONS", "");
     }

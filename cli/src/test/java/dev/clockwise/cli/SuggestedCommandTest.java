@@ -13,7 +13,6 @@ import dev.clockwise.topology.document.DocumentFormat;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.document.TopologyDocument;
 import dev.clockwise.topology.internal.document.Replication;
-import dev.clockwise.topology.internal.text.Formatting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -219,9 +217,7 @@ class SuggestedCommandTest {
     }
 
     private static void runInShell(int exitCode, String line) throws Exception {
-        String function = clockwise().stream()
-                .map(Formatting::shellQuote)
-                .collect(Collectors.joining(" ", "clockwise() { ", " \"$@\"; }; "));
+        String function = "clockwise() { " + ClockwiseJvm.shellCommand(clockwise()) + " \"$@\"; }; ";
         Process shell = new ProcessBuilder("sh", "-c", function + line)
                 .redirectErrorStream(true)
                 .start();

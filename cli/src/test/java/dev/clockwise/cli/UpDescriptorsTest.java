@@ -100,11 +100,9 @@ class UpDescriptorsTest {
     }
 
     private Process up(Path topology) throws IOException {
-        String line = "ulimit -n 256 && exec \"$0\" -XX:TieredStopAtLevel=1 -cp \"$1\" " + Clockwise.class.getName()
-                + " up --port 0 --admin-port 0 --threads 2 -t \"$2\"";
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process up = new ProcessBuilder(
-                        "sh", "-c", line, java, System.getProperty("java.class.path"), topology.toString())
+        String line = "ulimit -n 256 && exec " + ClockwiseJvm.shellCommand(ClockwiseJvm.command())
+                + " up --port 0 --admin-port 0 --threads 2 -t \"$0\"";
+        Process up = new ProcessBuilder("sh", "-c", line, topology.toString())
                 .redirectError(folder.resolve("log").toFile())
                 .start();
         resources.add(() -> up.destroyForcibly().waitFor());

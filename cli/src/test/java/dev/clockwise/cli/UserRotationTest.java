@@ -3,7 +3,6 @@ package dev.clockwise.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.clockwise.server.front.PasswordHash;
 import dev.clockwise.testkit.FreePorts;
 import dev.clockwise.testkit.RedisServer;
 import dev.clockwise.testkit.TestClient;
@@ -57,8 +56,9 @@ class UserRotationTest {
     @Test
     void usersAndTokensAreReloadedButAuthenticationStaysOn() throws Exception {
         ports = FreePorts.take(2);
-        String oldHash = PasswordHash.of("s3cret-1".toCharArray()).text();
-        String newHash = PasswordHash.of("s3cret-2".toCharArray()).text();
+        // The hashes of s3cret-1 and s3cret-2, with the lowest number of iterations that a router accepts.
+        String oldHash = "pbkdf2-sha256:100000:Y2xvY2t3aXNlLXNhbHQtMQ==:MwlcOLim99+CgozRScrvAC/BQyL+Nqhnhf60MarpEXg=";
+        String newHash = "pbkdf2-sha256:100000:Y2xvY2t3aXNlLXNhbHQtMg==:lYjYxL8Rta1BsT8bw7UBCwc9B7EKWxqUgMu9guqaLvw=";
         configure(OLD_TOKEN, user("app", oldHash) + "," + user("job", oldHash));
         Files.writeString(folder.resolve("password"), "s3cret-node");
         List<String> command = ClockwiseJvm.command("-Djava.io.tmpdir=" + folder);

@@ -3,7 +3,7 @@ package dev.clockwise.cli.trial;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.clockwise.cli.Clockwise;
+import dev.clockwise.testkit.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +23,6 @@ final class BaselineRelease {
         String lastLine =
                 output.get(output.size() - 1).replace("\u001b[0m", ""); // Maven ends its output with a colour reset
         Path jar = Path.of(lastLine, "clockwise.jar");
-        return ChildProcess.javaCommand(jar.toString(), Clockwise.class);
+        return ChildJvm.java("-XX:-UsePerfData", "-Xmx512m", "-jar", jar.toString());
     }
 }

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.clockwise.cli.ClockwiseJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
@@ -47,25 +47,10 @@ public final class ChildProcess implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
-    /** Returns the command that runs a class on this JVM's class path, tuned for fast startup and low memory use. */
+    /** Returns the command that runs a class of the tests with a small heap. */
     public static List<String> javaCommand(Class<?> mainClass, String... jvmOptions) {
-        return javaCommand(System.getProperty("java.class.path"), mainClass, jvmOptions);
-    }
-
-    /** Returns the same command for another class path. */
-    static List<String> javaCommand(String classPath, Class<?> mainClass, String... jvmOptions) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:-UsePerfData",
-                "-Xms64m",
-                "-Xmx512m",
-                "-cp",
-                classPath));
-        command.addAll(List.of(jvmOptions));
-        command.add(mainClass.getName());
-        return command;
+        List<String> options = withArguments(List.of("-XX:-UsePerfData", "-Xms64m", "-Xmx512m"), jvmOptions);
+        return ClockwiseJvm.command(mainClass, options.toArray(String[]::new));
     }
 
     public static List<String> withArguments(List<String> command, String... arguments) {

@@ -45,7 +45,7 @@ final class ClusterWorkload implements AutoCloseable {
                             write(random.ints(10, 0, counterCount / CLIENTS)
                                     .map(key -> key * CLIENTS + clientIndex)
                                     .toArray());
-                            LockSupport.parkNanos(5_000_000);
+                            LockSupport.parkNanos(20_000_000);
                         }
                     },
                     task -> new Thread(task, "trial-client").start()));

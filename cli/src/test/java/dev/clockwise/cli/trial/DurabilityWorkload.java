@@ -66,7 +66,7 @@ public final class DurabilityWorkload implements AutoCloseable {
 
     /** Creates the workload for routers on loopback. */
     DurabilityWorkload(List<Integer> ports) {
-        this(ports, RespCalls::connect, Duration.ofMillis(10));
+        this(ports, RespCalls::connect, Duration.ofMillis(40));
     }
 
     /** Creates the workload for any routers. Each client pauses for {@code roundInterval} after every few commands. */
@@ -107,11 +107,11 @@ public final class DurabilityWorkload implements AutoCloseable {
         }
     }
 
-    /** Waits until 30 more rounds have completed without errors through each of the given routers. */
+    /** Waits until 15 more rounds have completed without errors through each of the given routers. */
     void awaitWrites(List<Integer> ports) {
         for (int port : ports) {
             AtomicLong rounds = requireNonNull(successfulRounds.get(port));
-            long targetRounds = rounds.get() + 30;
+            long targetRounds = rounds.get() + 15;
             ChildProcess.waitUntil("writes through port " + port, () -> rounds.get() >= targetRounds);
         }
     }

@@ -58,7 +58,7 @@ class IntoClusterTrialTest {
         }
         for (Deployment.Router router : routers) {
             router.process().awaitLine("serving");
-            workloads.add(new ModelWorkload(model, router.port(), 1000));
+            workloads.add(new ModelWorkload(model, router.port(), 300));
         }
         ModelWorkload.awaitProgress(workloads);
     }

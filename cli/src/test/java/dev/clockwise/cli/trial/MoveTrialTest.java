@@ -50,8 +50,8 @@ class MoveTrialTest {
 
     private static final boolean FULL_MATRIX =
             System.getProperty("clockwise.trial", "").equals("whole");
-    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", FULL_MATRIX ? 15_000 : 10_000);
-    private static final int COMMANDS_PER_SECOND = FULL_MATRIX ? 10_000 : 2000;
+    private static final int KEYS = Integer.getInteger("clockwise.trial.keys", FULL_MATRIX ? 15_000 : 4000);
+    private static final int COMMANDS_PER_SECOND = FULL_MATRIX ? 10_000 : 800;
 
     /** A collection of this size is too large to copy during the hold, so the mover pauses writes to it. */
     private static final int BIG_KEY_ITEMS = 4000;

@@ -29,16 +29,18 @@ public final class ShardSchema {
     /** The shard of each remainder, or empty if keys are hashed. */
     private final List<String> moduloShards;
 
+    private final int slotCount;
     private final Map<String, String> keyColumns;
 
-    private ShardSchema(List<String> moduloShards, Map<String, String> keyColumns) {
+    private ShardSchema(List<String> moduloShards, int slotCount, Map<String, String> keyColumns) {
         this.moduloShards = moduloShards;
+        this.slotCount = slotCount;
         this.keyColumns = keyColumns;
     }
 
     /** Returns a schema that hashes keys into 4,096 slots, for empty databases or one that has all rows. */
     public static ShardSchema byHash() {
-        return new ShardSchema(List.of(), Map.of());
+        return new ShardSchema(List.of(), SlotFunction.MAX_SLOTS, Map.of());
     }
 
     /**
@@ -53,7 +55,12 @@ public final class ShardSchema {
             throw new IllegalArgumentException("the modulus must be from 1 to " + SlotFunction.MAX_SLOTS + " (was "
                     + shardIds.size() + "): list the shard of each remainder");
         }
-        return new ShardSchema(List.copyOf(shardIds), Map.of());
+        return byModulo(shardIds, SlotFunction.MAX_SLOTS);
+    }
+
+    /** Returns a schema whose number of slots is the largest multiple of the modulus up to the limit. */
+    static ShardSchema byModulo(List<String> shardIds, int maxSlots) {
+        return new ShardSchema(List.copyOf(shardIds), maxSlots - maxSlots % shardIds.size(), Map.of());
     }
 
     /**
@@ -64,7 +71,7 @@ public final class ShardSchema {
     public ShardSchema withTable(String table, String keyColumn) {
         Map<String, String> extended = new LinkedHashMap<>(keyColumns);
         extended.put(Objects.requireNonNull(table), Objects.requireNonNull(keyColumn));
-        return new ShardSchema(moduloShards, extended);
+        return new ShardSchema(moduloShards, slotCount, extended);
     }
 
     /**
@@ -173,13 +180,12 @@ public final class ShardSchema {
         Column key = catalog.tables().get(0).key();
         KeyType keyType = Objects.requireNonNull(key.keyType());
         if (moduloShards.isEmpty()) {
-            return new SlotFunction(SlotFunction.Kind.MD5, SlotFunction.MAX_SLOTS, keyType);
+            return new SlotFunction(SlotFunction.Kind.MD5, slotCount, keyType);
         }
         if (keyType != KeyType.INTEGER) {
             throw new ShardingException(
                     "byModulo needs integer keys, but " + key + " is " + key.definition() + ": use byHash");
         }
-        int slotCount = SlotFunction.MAX_SLOTS - SlotFunction.MAX_SLOTS % moduloShards.size();
         return new SlotFunction(SlotFunction.Kind.MODULO, slotCount, keyType);
     }
 }

@@ -128,7 +128,7 @@ class AdoptionTest {
         }
         databases.execute(
                 "a", "INSERT INTO notes SELECT id, name FROM users", "INSERT INTO notes SELECT id, name FROM users");
-        databases.prepare(TestDatabases.SCHEMA.withTable("notes", "user_id"));
+        databases.prepare(TestDatabases.SMALL_SCHEMA.withTable("notes", "user_id"));
 
         shards.reshard(Map.of("b", 1)).run();
 
@@ -137,7 +137,7 @@ class AdoptionTest {
 
     @Test
     void tableThatIsAddedLaterGetsNoDdlForAnotherSlotFunction() throws Exception {
-        databases.start(Product.H2, 2, 1);
+        databases.startHashed(Product.H2, 2, 1);
         for (String id : List.of("a", "b")) {
             databases.execute(id, "CREATE TABLE notes (user_id BIGINT NOT NULL)");
 

@@ -21,7 +21,7 @@ class BatchSizerTest {
     @CsvSource({"5, 5, 50", "200, 2, 400"})
     void pauseSettlesAtTheUsualLengthOrTwiceTheOverhead(long overheadMillis, long millisPerSlot, long expectedMillis)
             throws Exception {
-        databases.start(Product.H2, 2, 1);
+        databases.startHashed(Product.H2, 2, 1);
         MovePlan plan = MovePlan.of(new Fleet(databases.sources()), Map.of("b", 1), Duration.ofSeconds(2));
         BatchSizer sizer = new BatchSizer(plan, Long.MAX_VALUE);
         List<Integer> slots = new ArrayList<>(plan.state().slotsToMove(plan.goal()));
@@ -40,7 +40,7 @@ class BatchSizerTest {
 
     @Test
     void rateLimitSpreadsTheRowsOverBatchesOfAtMostOneSecond() throws Exception {
-        databases.start(Product.H2, 2, 1000);
+        databases.startHashed(Product.H2, 2, 1000);
         MovePlan plan = MovePlan.of(new Fleet(databases.sources()), Map.of("b", 1), Duration.ofSeconds(2));
         BatchSizer sizer = new BatchSizer(plan, 10);
         List<Integer> slots = new ArrayList<>(plan.state().slotsToMove(plan.goal()));

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class ExactCopyTest {
 
-    private static final ShardSchema SCHEMA = ShardSchema.byHash().withTable("t", "k");
+    private static final ShardSchema SCHEMA =
+            ShardSchema.byModulo(List.of("a"), TestDatabases.SLOTS).withTable("t", "k");
 
     @RegisterExtension
     private final TestDatabases databases = new TestDatabases();

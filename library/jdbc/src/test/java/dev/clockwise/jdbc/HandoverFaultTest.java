@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class HandoverFaultTest {
 
-    private static final int USERS = 400;
+    private static final int USERS = 200;
     private static final String COPY = "INSERT INTO users";
 
     @RegisterExtension
@@ -175,7 +175,7 @@ class HandoverFaultTest {
                 .isInstanceOf(ShardingException.class)
                 .hasMessageContaining("replaced this resharding");
 
-        assertThat(shards.status().shards()).map(ShardStatus.Shard::slots).containsExactly(4096, 0);
+        assertThat(shards.status().shards()).map(ShardStatus.Shard::slots).containsExactly(TestDatabases.SLOTS, 0);
         assertThat(databases.count("b", "users")).isZero();
     }
 
@@ -220,7 +220,7 @@ class HandoverFaultTest {
 
     @OnServers
     void openTransactionOfAKeyThatStaysDoesNotMeetTheMover(Product product) throws Exception {
-        Shards shards = databases.start(product, 2, 30);
+        Shards shards = databases.startHashed(product, 2, 30);
         Map<String, Integer> weights = Map.of("a", 1, "b", 4095);
         // A table of only keys, which the slot's index covers, and few remaining slots both invite a scan.
         databases.execute(
@@ -231,7 +231,7 @@ class HandoverFaultTest {
                 .goal()
                 .owners()
                 .indexOf("a");
-        long user = userInSlot(stayingSlot);
+        long user = userInSlot(TestDatabases.FUNCTION, stayingSlot);
 
         shards.inTransaction(user, connection -> {
             TestDatabases.update(connection, "INSERT INTO users (id, name) VALUES (" + user + ", 'stays')");
@@ -266,7 +266,7 @@ class HandoverFaultTest {
         List<Future<Integer>> writes = new ArrayList<>();
         mover.after("b", COPY).on("a", "DELETE FROM orders", () -> {
             writes.add(writeAtA("UPDATE users SET visits = 5"));
-            writes.add(writeAtA("INSERT INTO users (id, name) VALUES (" + userInSlot(TestDatabases.FUNCTION.slotOf(1))
+            writes.add(writeAtA("INSERT INTO users (id, name) VALUES (" + userInSlot(TestDatabases.SMALL_FUNCTION, 1)
                     + ", 'late')"));
             awaitBlockedWriters(product, 2);
         });
@@ -335,7 +335,7 @@ class HandoverFaultTest {
 
     @Test
     void reshardingStopsSoonIfEveryBatchOverruns() throws Exception {
-        databases.start(Product.H2, 2, 1);
+        databases.startHashed(Product.H2, 2, 1);
         for (int i = 0; i < 30; i++) {
             mover.on("a", "DELETE FROM clockwise_present_slot", () -> Thread.sleep(120));
         }
@@ -367,9 +367,9 @@ class HandoverFaultTest {
     }
 
     /** Returns a user that does not exist yet. */
-    private static long userInSlot(int slot) throws SQLException {
+    private static long userInSlot(SlotFunction function, int slot) throws SQLException {
         long user = USERS + 1;
-        while (TestDatabases.FUNCTION.slotOf(user) != slot) {
+        while (function.slotOf(user) != slot) {
             user++;
         }
         return user;

@@ -120,7 +120,7 @@ class OutdatedProcessTest {
 
         assertThat(List.of(
                         catchThrowable(() -> Shards.open(databases.sources())),
-                        catchThrowable(() -> TestDatabases.SCHEMA.adopt(databases.sources())),
+                        catchThrowable(() -> TestDatabases.SMALL_SCHEMA.adopt(databases.sources())),
                         catchThrowable(shards::status),
                         catchThrowable(shards.reshard(Map.of("a", 1))::run)))
                 .allSatisfy(failure -> assertThat(failure)

@@ -48,7 +48,7 @@ class RefusalTest {
         POSTGRESQL | a | CREATE TABLE old_orders () INHERITS (orders) | uses inheritance
         MARIADB    | a | ALTER TABLE orders ADD SYSTEM VERSIONING | the table orders uses InnoDB SYSTEM VERSIONED
         POSTGRESQL | a | ALTER TABLE orders DROP CONSTRAINT orders_clockwise_slot_fkey | the table orders lacks a foreign key to clockwise_present_slot
-        POSTGRESQL | b | ALTER TABLE orders DROP clockwise_slot, ADD clockwise_slot SMALLINT GENERATED ALWAYS AS (user_id % 4096) STORED REFERENCES clockwise_present_slot | orders.clockwise_slot does not compute MD5 of INTEGER keys
+        POSTGRESQL | b | ALTER TABLE orders DROP clockwise_slot, ADD clockwise_slot SMALLINT GENERATED ALWAYS AS (user_id % 4096) STORED REFERENCES clockwise_present_slot | orders.clockwise_slot does not compute MODULO of INTEGER keys
         """)
     void unsafeSchemaIsRefusedBeforeAResharding(Product product, String id, String change, String message)
             throws Exception {
@@ -111,7 +111,7 @@ class RefusalTest {
         databases.create(product, 1, TestDatabases.TABLES);
         databases.create(databases.closeLater(SqlServer.start(product.serverKind(), option)), TestDatabases.TABLES);
 
-        assertRefused(databases.adoptFirst(TestDatabases.SCHEMA).reshard(Map.of("b", 1)), message);
+        assertRefused(databases.adoptFirst(TestDatabases.SMALL_SCHEMA).reshard(Map.of("b", 1)), message);
     }
 
     @ParameterizedTest
@@ -182,7 +182,7 @@ class RefusalTest {
 
     @OnServers
     void slotThatWouldPauseLongerThanAllowedIsRefused(Product product) throws Exception {
-        Shards shards = databases.start(product, 2, 1);
+        Shards shards = databases.startHashed(product, 2, 1);
         databases.execute("a", "INSERT INTO orders (id, user_id) SELECT slot + 2, 1 FROM clockwise_slot");
 
         assertRefused(
@@ -205,8 +205,10 @@ class RefusalTest {
                 "CREATE TABLE t (k INT NOT NULL, id BIGINT "
                         + product.choose("GENERATED ALWAYS AS IDENTITY", "AUTO_INCREMENT") + " PRIMARY KEY)");
         databases.execute("a", "INSERT INTO t (k) VALUES (1), (2), (3), (4)");
-        Resharding overlapping =
-                databases.adoptFirst(ShardSchema.byHash().withTable("t", "k")).reshard(Map.of("b", 1));
+        Resharding overlapping = databases
+                .adoptFirst(
+                        ShardSchema.byModulo(List.of("a"), TestDatabases.SLOTS).withTable("t", "k"))
+                .reshard(Map.of("b", 1));
         assertRefused(overlapping, "will generate values of t.id");
 
         Map<String, DataSource> interleaved =

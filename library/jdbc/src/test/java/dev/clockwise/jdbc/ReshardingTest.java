@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.testkit.Waits;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class ReshardingTest {
     @ParameterizedTest
     @EnumSource
     void growsReweightsAndShrinksWithAllRows(Product product) throws Exception {
-        Shards shards = databases.start(product, 3, 600);
+        Shards shards = databases.startHashed(product, 3, 600);
         List<String> orders = databases.queryAll("SELECT id, user_id, item FROM orders");
 
         Resharding growth = shards.reshard(TestDatabases.evenly("a", "b"));
@@ -93,7 +94,7 @@ class ReshardingTest {
         isRunning.set(false);
 
         assertThat(movers.get(0).get().movedSlots() + movers.get(1).get().movedSlots())
-                .isBetween(4000, 4200);
+                .isBetween(TestDatabases.SLOTS - 3, TestDatabases.SLOTS + 3);
         long acknowledged = 0;
         for (Future<Long> writer : writers) {
             acknowledged += writer.get();
@@ -102,12 +103,12 @@ class ReshardingTest {
                         .mapToLong(Long::parseLong)
                         .sum())
                 .isEqualTo(acknowledged);
-        assertThat(shards.status().shards()).map(ShardStatus.Shard::slots).containsExactly(0, 2731, 1365);
+        assertThat(shards.status().shards()).map(ShardStatus.Shard::slots).containsExactly(0, 85, 43);
     }
 
     @Test
     void cancellationFromAnotherProcessStopsTheMoverAndKeepsWhatHasMoved() throws Exception {
-        Shards shards = databases.start(Product.H2, 2, 300);
+        Shards shards = databases.startHashed(Product.H2, 2, 300);
         CountDownLatch started = new CountDownLatch(1);
         Resharding slow =
                 shards.reshard(Map.of("b", 1)).withMaxRowsPerSecond(10).withProgress(progress -> started.countDown());
@@ -143,7 +144,7 @@ class ReshardingTest {
 
     @Test
     void progressReachesZeroIfAnotherProcessMovesTheLastSlots() throws Exception {
-        Shards shards = databases.start(Product.H2, 2, 1);
+        Shards shards = databases.startHashed(Product.H2, 2, 1);
         Resharding resharding = shards.reshard(Map.of("a", 15, "b", 1));
         Interceptor mover = new Interceptor()
                 .after("b", "UPDATE clockwise_slot SET state = 'OWNED'")
@@ -161,7 +162,7 @@ class ReshardingTest {
 
     @Test
     void rateLimitBoundsABatchAndAnInterruptLeavesTheGoalToResume() throws Exception {
-        Shards shards = databases.start(Product.H2, 2, 4000);
+        Shards shards = databases.startHashed(Product.H2, 2, 4000);
         List<Long> movedRows = new ArrayList<>();
         Resharding slow = shards.reshard(Map.of("b", 1))
                 .withMaxRowsPerSecond(20)
@@ -179,7 +180,7 @@ class ReshardingTest {
 
     @Test
     void fewRowsTakeFewTransactions() throws Exception {
-        databases.start(Product.H2, 2, 1000);
+        databases.startHashed(Product.H2, 2, 1000);
         Interceptor mover = new Interceptor();
 
         mover.open(databases.sources()).reshard(Map.of("a", 3, "b", 1)).run();
@@ -214,7 +215,7 @@ class ReshardingTest {
     @Test
     @Tag("long")
     void rowsThatPostgresReadsGrowLinearlyAfterUpdates() throws Exception {
-        Shards shards = databases.start(Product.POSTGRESQL, 2, 20_000);
+        Shards shards = databases.startHashed(Product.POSTGRESQL, 2, 20_000);
         databases.execute("a", "UPDATE orders SET item = 'updated' WHERE id % 3 = 0");
         DataSource source = databases.pool(databases.get("a").getJdbcUrl(), pool -> pool.setMaximumPoolSize(1));
         String tuplesRead = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'orders'";
@@ -243,15 +244,10 @@ class ReshardingTest {
         addOrders(product, 300, "REPEAT('x', 200000)");
         Path log = folder.resolve("log");
 
-        Process mover = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx32m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LargeSlotMover.class.getName(),
-                        databases.get("a").getJdbcUrl(),
-                        databases.get("b").getJdbcUrl())
+        List<String> command = ChildJvm.command(LargeSlotMover.class, "-Xmx32m");
+        command.addAll(
+                List.of(databases.get("a").getJdbcUrl(), databases.get("b").getJdbcUrl()));
+        Process mover = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

@@ -117,7 +117,7 @@ class ShardedDataSourceTest {
     void readOnlyTransactionsAndSavepointsKeepTheSlotFromMovingAtEachIsolationLevel(Product product) throws Exception {
         Shards shards = databases.start(product, 2, 1);
         Database a = Database.connect("a", databases.get("a"));
-        List<Integer> slot = List.of(TestDatabases.FUNCTION.slotOf(1));
+        List<Integer> slot = List.of(TestDatabases.SMALL_FUNCTION.slotOf(1));
         for (int isolation : new int[] {1, 2, 4, 8}) {
             shards.inTransaction(1, connection -> {
                 connection.setReadOnly(true);
@@ -366,10 +366,12 @@ class ShardedDataSourceTest {
     @Test
     void timeoutOfAPoolKeepsItsTypeAndNamesTheShard() throws Exception {
         databases.start(Product.H2, 1, 1);
-        HikariDataSource pool = databases.pool(databases.get("a").getJdbcUrl(), config -> config.setMaximumPoolSize(1));
+        HikariDataSource pool = databases.pool(databases.get("a").getJdbcUrl(), config -> {
+            config.setMaximumPoolSize(1);
+            config.setConnectionTimeout(250);
+        });
         Shards shards = Shards.open(Map.of("a", pool));
         databases.closeLater(pool.getConnection());
-        pool.setConnectionTimeout(250);
 
         assertThatThrownBy(() -> TestDatabases.visit(shards, 1))
                 .isInstanceOf(SQLTransientConnectionException.class)

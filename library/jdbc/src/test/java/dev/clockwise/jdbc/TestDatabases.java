@@ -47,7 +47,18 @@ final class TestDatabases implements AfterEachCallback {
         "CREATE INDEX orders_by_user ON orders (user_id)"
     };
 
+    /** The slot function of {@link #SCHEMA}. */
     static final SlotFunction FUNCTION = new SlotFunction(SlotFunction.Kind.MD5, 4096, KeyType.INTEGER);
+
+    /** The slots after {@link #start}. They need several handovers, but move much sooner than 4,096. */
+    static final int SLOTS = 128;
+
+    /** The slot function after {@link #start}. */
+    static final SlotFunction SMALL_FUNCTION = new SlotFunction(SlotFunction.Kind.MODULO, SLOTS, KeyType.INTEGER);
+
+    /** The schema after {@link #start}. */
+    static final ShardSchema SMALL_SCHEMA =
+            ShardSchema.byModulo(List.of("a"), SLOTS).withTable("users", "id").withTable("orders", "user_id");
 
     private final Map<String, HikariDataSource> pools = new TreeMap<>();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -117,11 +128,23 @@ final class TestDatabases implements AfterEachCallback {
         return Shards.open(sources());
     }
 
-    /** Creates databases, of which a is the only shard. It has the users from 1, each with an order of the same ID. */
+    /**
+     * Creates databases, of which a is the only shard, with {@link #SLOTS} slots. It has the users from 1, each with an
+     * order of the same ID.
+     */
     Shards start(Product product, int count, int users) throws Exception {
+        return start(product, count, users, SMALL_SCHEMA);
+    }
+
+    /** Like {@link #start(Product, int, int)}, with the 4,096 slots of {@link #SCHEMA}. */
+    Shards startHashed(Product product, int count, int users) throws Exception {
+        return start(product, count, users, SCHEMA);
+    }
+
+    private Shards start(Product product, int count, int users, ShardSchema schema) throws Exception {
         create(product, count, TABLES);
         fill("a", LongStream.rangeClosed(1, users));
-        return adoptFirst(SCHEMA);
+        return adoptFirst(schema);
     }
 
     void fill(String id, LongStream userIds) throws SQLException {

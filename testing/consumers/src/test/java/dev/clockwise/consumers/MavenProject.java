@@ -46,14 +46,14 @@ final class MavenProject {
         write(name, content.replace(text, replacement));
     }
 
-    /** Runs Maven at the lowest priority, because tests with timeouts may be running. */
+    /** Runs Maven, which may have to download the dependencies. */
     void build(String... arguments) throws IOException, InterruptedException {
         replace(
                 "pom.xml",
                 "</project>",
                 "<repositories><repository><id>release</id><url>" + Release.REPOSITORY.toUri()
                         + "</url></repository></repositories></project>");
-        List<String> command = new ArrayList<>(List.of("nice", "-n", "19", "mvn", "-q", "-B"));
+        List<String> command = new ArrayList<>(List.of("mvn", "-q", "-B"));
         command.add("-Dmaven.repo.local=" + createLocalRepository());
         command.addAll(List.of(arguments));
         new LoggedProcess(directory, command).awaitSuccess();

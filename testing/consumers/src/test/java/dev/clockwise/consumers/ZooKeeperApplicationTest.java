@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,10 +41,21 @@ class ZooKeeperApplicationTest {
     private static final String SHADED_CLIENT = "thread dev.clockwise.shaded.zookeeper.org.apache.zookeeper.";
 
     @RegisterExtension
-    private final Resources resources = new Resources();
+    private static final Resources resources = new Resources();
+
+    /** The URI of a topology with two nodes. The store needs TLS, so a client uses its Netty. */
+    private static String store = "";
 
     @TempDir
     private Path directory = Path.of("");
+
+    @BeforeAll
+    static void publishTopology(@TempDir Path folder) throws Exception {
+        store = TlsStores.startZooKeeper(resources.add(new RunningPeer("java")));
+        Path topology =
+                Files.writeString(folder.resolve("topology.yaml"), "clockwise: 1\nnodes: [{ id: a }, { id: b }]\n");
+        Release.runClockwise(folder, "topology", "apply", topology.toString(), "-t", store);
+    }
 
     @Test
     void memcachedModuleIsLightAndNamesTheMissingArtifact() throws Exception {
@@ -51,7 +63,6 @@ class ZooKeeperApplicationTest {
         assertThat(jarsBesideTopology(application)).containsExactlyInAnyOrder("clockwise-spymemcached", "spymemcached");
         assertThat(application.jarBytes()).isLessThan(3_500_000);
 
-        String store = "zk://127.0.0.1:1/site";
         String error = "zk://: ZooKeeper support is missing: add the dependency"
                 + " dev.clockwise:clockwise-zookeeper-shaded:" + Release.VERSION + System.lineSeparator();
         assertThat(application.start(store).awaitFailure()).contains(error);
@@ -107,13 +118,8 @@ class ZooKeeperApplicationTest {
                 .toList();
     }
 
-    /** In a modular application, the artifact may be on either path. The store needs TLS, so the client uses its Netty. */
-    private void assertReadsOnBothPaths(PlainApplication application, String client) throws Exception {
-        String store = TlsStores.startZooKeeper(resources.add(new RunningPeer("java")));
-        Path topology =
-                Files.writeString(directory.resolve("topology.yaml"), "clockwise: 1\nnodes: [{ id: a }, { id: b }]\n");
-        Release.runClockwise(directory, "topology", "apply", topology.toString(), "-t", store);
-
+    /** In a modular application, the artifact may be on either path. */
+    private static void assertReadsOnBothPaths(PlainApplication application, String client) throws Exception {
         assertThat(application.start(store).awaitSuccess()).contains("read 2 nodes", "named module: false", client);
         for (String modularJars : List.of(REQUIRED_JARS, REQUIRED_AND_CLOCKWISE_JARS)) {
             assertThat(application.startRequiring(MODULE, modularJars, store).awaitSuccess())

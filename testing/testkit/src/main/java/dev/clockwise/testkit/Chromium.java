@@ -1,5 +1,6 @@
 package dev.clockwise.testkit;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import java.io.IOException;
@@ -54,6 +55,9 @@ public final class Chromium implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
+                // Otherwise, most navigations start a renderer process, and another one to keep in reserve.
+                "--disable-site-isolation-trials",
+                "--disable-features=BackForwardCache,ProactivelySwapBrowsingInstance,RenderDocument,SpareRendererForSitePerProcess",
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + directory,
                 "about:blank"));
@@ -218,12 +222,12 @@ public final class Chromium implements AutoCloseable {
     /** Waits until a condition is true, or fails after the timeout. */
     public void waitUntil(String description, BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + SECONDS.toNanos(TIMEOUT_SECONDS);
-        while (!isSatisfied(condition)) {
+        for (int polls = 0; !isSatisfied(condition); polls++) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new AssertionError(
                         "timed out waiting until " + description + "; console messages: " + consoleProblems());
             }
-            LockSupport.parkNanos(20_000_000);
+            LockSupport.parkNanos(MILLISECONDS.toNanos(Waits.pollMillis(polls)));
         }
     }
 

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The JDBC driver must be on the caller's class path. If the server is not installed, the calling test is skipped or
  * fails; see {@link Peer#require}. {@code CLOCKWISE_POSTGRESQL} names PostgreSQL's {@code bin} directory, and defaults to
- * the newest one of Debian's packages.
+ * the newest one of Debian's packages. {@code CLOCKWISE_SQL_DATA} names the directory in which servers keep their data,
+ * and defaults to the temporary one.
  *
  * <p>It runs until {@link #close} or a normal JVM exit. Thread-safe. Its methods throw unchecked exceptions, so that
  * field initializers can call them.
@@ -62,7 +63,8 @@ public final class SqlServer implements AutoCloseable {
         this.kind = kind;
         this.serverOptions = serverOptions;
         product = kind == Kind.POSTGRESQL ? new PostgresqlProduct() : new MariadbProduct();
-        folder = new UnprivilegedFolder("sql");
+        String parent = System.getenv().getOrDefault("CLOCKWISE_SQL_DATA", System.getProperty("java.io.tmpdir"));
+        folder = new UnprivilegedFolder(Path.of(parent), "sql");
     }
 
     /**

@@ -11,8 +11,12 @@ import java.util.stream.Stream;
 public record TemporaryFolder(Path path) implements AutoCloseable {
     /** Creates an empty directory whose name contains the purpose. */
     public static TemporaryFolder create(String purpose) {
+        return createIn(Path.of(System.getProperty("java.io.tmpdir")), purpose);
+    }
+
+    static TemporaryFolder createIn(Path parent, String purpose) {
         try {
-            return new TemporaryFolder(Files.createTempDirectory("clockwise-" + purpose + "-"));
+            return new TemporaryFolder(Files.createTempDirectory(parent, "clockwise-" + purpose + "-"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

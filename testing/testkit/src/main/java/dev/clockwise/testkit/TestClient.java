@@ -4,14 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,6 +24,8 @@ import java.util.stream.IntStream;
  * after {@link Waits#TIMEOUT}. One thread may send while another reads.
  */
 public final class TestClient implements AutoCloseable {
+
+    private static final byte[] LINE_END = encodeLine("");
 
     private final Socket socket;
     private final InputStream in;
@@ -53,14 +56,28 @@ public final class TestClient implements AutoCloseable {
 
     /** Encodes a command as a RESP array. */
     public static byte[] request(byte[]... arguments) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(encodeLine("*" + arguments.length));
+        List<byte[]> parts = new ArrayList<>();
+        parts.add(encodeLine("*" + arguments.length));
         for (byte[] argument : arguments) {
-            out.writeBytes(encodeLine("$" + argument.length));
-            out.writeBytes(argument);
-            out.writeBytes(encodeLine(""));
+            parts.add(encodeLine("$" + argument.length));
+            parts.add(argument);
+            parts.add(LINE_END);
         }
-        return out.toByteArray();
+        return concatenate(parts);
+    }
+
+    /** Copies each byte once, which matters for values of many megabytes. */
+    private static byte[] concatenate(List<byte[]> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        int length = 0;
+        for (byte[] part : parts) {
+            length += part.length;
+        }
+        ByteBuffer whole = ByteBuffer.allocate(length);
+        parts.forEach(whole::put);
+        return whole.array();
     }
 
     private static byte[] encodeLine(String text) {
@@ -110,25 +127,32 @@ public final class TestClient implements AutoCloseable {
 
     /** Reads the raw bytes of the next reply. */
     public byte[] read() throws IOException {
-        ByteArrayOutputStream reply = new ByteArrayOutputStream();
+        List<byte[]> parts = new ArrayList<>();
         for (long pendingValues = 1; pendingValues > 0; pendingValues--) {
             String header = readLine();
-            reply.writeBytes(encodeLine(header));
+            byte[] part = encodeLine(header);
             switch (header.charAt(0)) {
                 case '+', '-', ':', '_', ',', '#', '(' -> {}
                 case '*', '~', '>' -> pendingValues += Math.max(0, parseHeaderNumber(header));
                 case '%' -> pendingValues += 2 * parseHeaderNumber(header);
                 case '|' -> pendingValues += 2 * parseHeaderNumber(header) + 1;
-                case '$', '=', '!' -> {
-                    if (parseHeaderNumber(header) >= 0) {
-                        reply.writeBytes(readBody(parseHeaderNumber(header)));
-                        reply.writeBytes(encodeLine(""));
-                    }
-                }
+                case '$', '=', '!' -> part = appendBody(part, Math.toIntExact(parseHeaderNumber(header)));
                 default -> throw new IOException("the line \"" + header + "\" is not the start of a reply");
             }
+            parts.add(part);
         }
-        return reply.toByteArray();
+        return concatenate(parts);
+    }
+
+    /** Returns the header of a bulk string, followed by its content and line end unless it is null. */
+    private byte[] appendBody(byte[] header, int length) throws IOException {
+        if (length < 0) {
+            return header;
+        }
+        byte[] frame = Arrays.copyOf(header, header.length + length + LINE_END.length);
+        readBody(frame, header.length, length);
+        System.arraycopy(LINE_END, 0, frame, header.length + length, LINE_END.length);
+        return frame;
     }
 
     /** Reads the next reply, which must be an integer. */
@@ -142,7 +166,9 @@ public final class TestClient implements AutoCloseable {
         if (length < 0) {
             throw new IOException("expected a bulk string but the reply is null");
         }
-        return readBody(length);
+        byte[] content = new byte[Math.toIntExact(length)];
+        readBody(content, 0, content.length);
+        return content;
     }
 
     private long readHeader(char type) throws IOException {
@@ -157,12 +183,12 @@ public final class TestClient implements AutoCloseable {
         return Long.parseLong(header.substring(1));
     }
 
-    private byte[] readBody(long length) throws IOException {
-        byte[] bytes = in.readNBytes(Math.toIntExact(length));
+    /** If the connection ends within the content, reading the line end throws. */
+    private void readBody(byte[] target, int offset, int length) throws IOException {
+        in.readNBytes(target, offset, length);
         if (!readLine().isEmpty()) {
             throw new IOException("a bulk string is longer than its declared length of " + length);
         }
-        return bytes;
     }
 
     private String readLine() throws IOException {

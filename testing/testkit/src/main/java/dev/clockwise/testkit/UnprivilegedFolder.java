@@ -14,7 +14,7 @@ final class UnprivilegedFolder implements AutoCloseable {
     private final List<String> commandPrefix;
     private final TemporaryFolder folder;
 
-    UnprivilegedFolder(String purpose) throws IOException {
+    UnprivilegedFolder(Path parent, String purpose) throws IOException {
         boolean isRoot = "root".equals(System.getProperty("user.name"));
         // Unlike su and runuser, setpriv replaces itself with the program, so signals reach the program.
         commandPrefix = isRoot
@@ -24,7 +24,7 @@ final class UnprivilegedFolder implements AutoCloseable {
                         "--regid=" + NOBODY,
                         "--clear-groups")
                 : List.of();
-        folder = TemporaryFolder.create(purpose);
+        folder = TemporaryFolder.createIn(parent, purpose);
         if (isRoot) {
             Files.setAttribute(folder.path(), "unix:uid", NOBODY);
         }

@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
+import org.awaitility.pollinterval.PollInterval;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
@@ -19,7 +20,11 @@ public final class Waits implements LauncherSessionListener {
     /** {@link #TIMEOUT} for sockets and futures. */
     public static final int TIMEOUT_MILLIS = (int) TIMEOUT.toMillis();
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final long MIN_POLL_MILLIS = 10;
+    private static final long MAX_POLL_MILLIS = 100;
+
+    /** Grows during a wait, because a costly condition would otherwise keep a processor busy for seconds. */
+    private static final PollInterval POLL_INTERVAL = (pollCount, previous) -> Duration.ofMillis(pollMillis(pollCount));
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
@@ -36,6 +41,11 @@ public final class Waits implements LauncherSessionListener {
     /** Polls in the calling thread until the assertion passes. */
     public static void eventually(ThrowingRunnable assertion) {
         poller().untilAsserted(assertion);
+    }
+
+    /** Returns the pause after a number of polls. */
+    static long pollMillis(int pollCount) {
+        return Math.min(MIN_POLL_MILLIS + 2L * pollCount, MAX_POLL_MILLIS);
     }
 
     /** Does not rely on the defaults, because benchmarks use the test kit without JUnit. */

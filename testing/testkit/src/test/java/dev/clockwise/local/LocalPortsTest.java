@@ -3,11 +3,11 @@ package dev.clockwise.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.testkit.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,12 +19,7 @@ class LocalPortsTest {
     @Test
     void anotherJvmGetsNoPortThatThisJvmReserved() throws Exception {
         List<Integer> ownPorts = FreePorts.take(PORTS_PER_JVM);
-        Process otherJvm = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LocalPortsTest.class.getName())
-                .start();
+        Process otherJvm = new ProcessBuilder(ChildJvm.command(LocalPortsTest.class)).start();
         List<Integer> otherPorts =
                 otherJvm.inputReader(UTF_8).lines().map(Integer::valueOf).toList();
 

@@ -3,12 +3,12 @@ package dev.clockwise.jdbc.chaos;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.testkit.ProcessTree;
 import dev.clockwise.testkit.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,15 +40,7 @@ final class Child {
     void start() throws IOException {
         int number = setup.lastNumber().incrementAndGet();
         Path journal = Files.createFile(setup.directory().resolve(name + "." + number + ".journal"));
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-XX:-UsePerfData",
-                "-cp",
-                System.getProperty("java.class.path"),
-                mainClass.getName()));
+        List<String> command = ChildJvm.command(mainClass, "-Xmx256m", "-XX:-UsePerfData");
         command.addAll(ChildContext.toArguments(journal, number, setup.seeds().nextLong(), isolation, setup.urls()));
         process = new ProcessTree(new ProcessBuilder(command)
                 .redirectErrorStream(true)

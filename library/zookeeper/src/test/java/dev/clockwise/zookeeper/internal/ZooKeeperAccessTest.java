@@ -179,6 +179,7 @@ class ZooKeeperAccessTest {
             server.start(
                     () -> listens(port),
                     List.of(
+                            "-XX:TieredStopAtLevel=1",
                             "-cp",
                             System.getProperty("java.class.path"),
                             ZooKeeperServerMain.class.getName(),

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long pipelines must neither exhaust the memory of a router with a 256 MiB heap nor crowd out other clients. */
 @Tag("long")
+@Tag("cpu-bound")
 class FlowControlTest extends GatedRouterTestBase {
 
     @BeforeEach

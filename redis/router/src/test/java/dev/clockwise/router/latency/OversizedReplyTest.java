@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests replies above the memory limit of a router with a 256 MiB heap, where they meet further limits. */
 @Tag("long")
+@Tag("cpu-bound")
 class OversizedReplyTest extends GatedRouterTestBase {
     private static final String IN_MEMORY = "the router's limit is 33685504 bytes in memory";
 

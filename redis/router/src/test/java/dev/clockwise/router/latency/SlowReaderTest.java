@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests slow clients with the default timeouts and health checks, and the memory of a 256 MiB heap. */
 @Tag("long")
+@Tag("cpu-bound")
 class SlowReaderTest extends GatedRouterTestBase {
 
     private static final FleetOptions DEFAULTS = FleetOptions.of(NodeOptions.of("gated"));

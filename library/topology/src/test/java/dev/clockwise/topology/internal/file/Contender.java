@@ -1,13 +1,14 @@
 package dev.clockwise.topology.internal.file;
 
 import dev.clockwise.Node;
+import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.topology.StoreSource;
 import dev.clockwise.topology.document.Revision;
 import dev.clockwise.topology.internal.VersionConflictException;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -48,15 +49,9 @@ final class Contender {
     }
 
     static Process start(Path file, String prefix, int count) throws IOException {
-        return new ProcessBuilder(
-                        System.getProperty("java.home") + File.separator + "bin" + File.separator + "java",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Contender.class.getName(),
-                        file.toString(),
-                        prefix,
-                        Integer.toString(count))
+        List<String> command = ChildJvm.command(Contender.class);
+        command.addAll(List.of(file.toString(), prefix, Integer.toString(count)));
+        return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

@@ -8,14 +8,15 @@ import dev.clockwise.router.internal.node.Handshake;
 import dev.clockwise.router.internal.sentinel.Sentinels;
 import dev.clockwise.router.internal.transport.EventLoops;
 import dev.clockwise.router.node.NodeOptions;
+import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.testkit.FreePorts;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.Epoll;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -29,14 +30,9 @@ class RefusedConnectionTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void refusalIsRecognizedInAnotherLocale(boolean nio) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dio.netty.transport.noNative=" + nio,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Client.class.getName(),
-                "127.0.0.1:" + FreePorts.take());
+        List<String> command = ChildJvm.command(Client.class, "-Dio.netty.transport.noNative=" + nio);
+        command.add("127.0.0.1:" + FreePorts.take());
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"));
         Process client = builder.redirectErrorStream(true).start();
 

@@ -21,10 +21,13 @@ import dev.clockwise.topology.internal.text.Formatting;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,6 +45,8 @@ class GuardRuleTest {
 
     private static final List<String> TAGS = List.of("{}", "{}", "{}", "::", "%]", "^-", "ab");
     private static final List<String> PREFIXES = List.of("a", "ab", "a:", "b", "b:a", "{", "{a", "a{", "%", "a}");
+
+    private static final Map<String, Script> SCRIPTS = new HashMap<>();
 
     @RegisterExtension
     private final TestFleet fleet = new TestFleet();
@@ -78,7 +83,8 @@ class GuardRuleTest {
     private static List<ScriptViolation> violations(
             TestClient client, Placement placement, GuardMode mode, String command, String declared, String argument)
             throws IOException {
-        Script script = new Script(bytes("redis.call('" + command + "', ARGV[1])"));
+        Script script =
+                SCRIPTS.computeIfAbsent(command, name -> new Script(bytes("redis.call('" + name + "', ARGV[1])")));
         GuardRule rule = new GuardRule(placement);
         List<List<ScriptViolation>> results = new ArrayList<>();
         for (byte[] encoded : List.of(rule.encode(), rule.encode(bytes(declared)))) {
@@ -163,16 +169,17 @@ class GuardRuleTest {
                 if (violations(client, placement, GuardMode.ENFORCE, "KEYS", declared, start + "*")
                         .isEmpty()) {
                     accepted++;
-                    for (int i = 0; i < 50; i++) {
-                        String match = start + randomKey();
-                        assertThat(stayTogether(placement, declared, match))
-                                .as(
-                                        "%s %s %s",
-                                        placement.advanced().keyHash(),
-                                        placement.topology().sharding(),
-                                        Formatting.escape(declared + " " + start + " " + match))
-                                .isTrue();
-                    }
+                    assertThat(Stream.generate(() -> start + randomKey())
+                                    .limit(50)
+                                    .filter(match -> !stayTogether(placement, declared, match))
+                                    .map(Formatting::escape))
+                            .as(
+                                    "matches of %s* that leave %s with %s %s",
+                                    Formatting.escape(start),
+                                    Formatting.escape(declared),
+                                    placement.advanced().keyHash(),
+                                    placement.topology().sharding())
+                            .isEmpty();
                 } else if (scope != null
                         && placement
                                 .topology()

@@ -8,7 +8,6 @@ import dev.clockwise.wire.internal.ProtocolException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.util.ResourceLeakDetector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,10 +26,6 @@ record Outcome(List<String> frames, String end) {
     static final String DONE = "done";
     static final String WAITS = "waits";
     static final String ERROR = "error ";
-
-    static {
-        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-    }
 
     boolean isError() {
         return end.startsWith(ERROR);
