@@ -53,14 +53,17 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Options for the test JVM. Most tests end too soon to gain from the optimizing compiler. -->
-    <test.jvmOptions>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC</test.jvmOptions>
+    <!-- Options for the test JVM. Most tests end too soon to gain from the optimizing compiler, or from a collector that
+         keeps growing into fresh memory. The release check verifies the bytecode. -->
+    <test.jvmOptions>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvmOptions>
     <!-- JaCoCo prepends its agent. Surefire reads this property from the POM and ignores -DargLine: set test.jvmOptions. -->
     <argLine>${test.jvmOptions}</argLine>
     <!-- Further JVM options, which depend on the machine. -->
     <test.pages/>
     <!-- Selects the tests that only compute: see the profiles cpu-bound and servers. -->
     <cpuBound.tags>cpu-bound</cpuBound.tags>
+    <!-- The JVMs that share a module's other tests. Each compiles the same code again, so only large modules have several. -->
+    <servers.forks>1</servers.forks>
     <!-- Names the directories of one test run, so that two can run at once: see the profile prebuilt. -->
     <test.step>prebuilt</test.step>
     <!-- The timeout for a single test. -->
@@ -575,6 +578,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
@@ -594,6 +602,7 @@
           <version>3.12.0</version>
           <configuration>
             <doclint>all,-missing</doclint>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             <!-- The plugin would also document packages that are exported only to our own modules. -->
             <excludePackageNames>*.internal,*.internal.*</excludePackageNames>
             <failOnError>true</failOnError>
@@ -800,6 +809,23 @@
       </build>
     </profile>
 
+    <!-- The jars of the linters, for ./verify: mvn -N -Plinters dependency:build-classpath -->
+    <profile>
+      <id>linters</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+
     <!-- ./release sets -Ddist. -->
     <profile>
       <id>dist</id>
@@ -873,12 +899,14 @@
       </properties>
     </profile>
 
-    <!-- All other tests, except for the chaos test. They often wait for servers, so two JVMs share them. -->
+    <!-- All other tests, except for the chaos test. They often wait for servers. -->
     <profile>
       <id>servers</id>
       <properties>
         <groups>!(${cpuBound.tags}) &amp; !chaos</groups>
-        <forkCount>2</forkCount>
+        <forkCount>${servers.forks}</forkCount>
+        <!-- Starts with the packages trial and memory, so that no JVM is left alone with a long class at the end. -->
+        <surefire.runOrder>reversealphabetical</surefire.runOrder>
       </properties>
     </profile>
 

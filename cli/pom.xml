@@ -13,6 +13,7 @@
   <description>The clockwise command-line tool.</description>
 
   <properties>
+    <servers.forks>3</servers.forks>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The launcher builds under another name, and then moves the jar over the one that may be running. -->
     <runnable>clockwise</runnable>

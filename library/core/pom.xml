@@ -16,8 +16,6 @@
   <properties>
     <!-- All tests of this module count as CPU-bound: none depends on a short timeout. -->
     <cpuBound.tags>any() | none()</cpuBound.tags>
-    <!-- Its long tests compute much, so they get the optimizing compiler. -->
-    <test.jvmOptions>-XX:+UseParallelGC</test.jvmOptions>
   </properties>
 
   <dependencies>
@@ -131,6 +129,10 @@
     <!-- Line coverage: mvn -Pcoverage -pl :clockwise-core -am verify. ./verify measures it for CI. -->
     <profile>
       <id>coverage</id>
+      <properties>
+        <!-- The long tests compute much, and the probes are costly without the optimizing compiler. -->
+        <test.jvmOptions>-XX:+UseSerialGC -Xmn128m -XX:MaxInlineLevel=5 -XX:FreqInlineSize=120</test.jvmOptions>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -13,6 +13,10 @@
   <name>Clockwise JDBC</name>
   <description>Shards PostgreSQL and MariaDB databases, and reshards them under traffic.</description>
 
+  <properties>
+    <servers.forks>2</servers.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.clockwise</groupId>

@@ -14,6 +14,7 @@
   <description>Online resharding, and audits for stray keys.</description>
 
   <properties>
+    <servers.forks>2</servers.forks>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -14,6 +14,7 @@
   <description>Sends each command to the node that owns its key.</description>
 
   <properties>
+    <servers.forks>3</servers.forks>
     <jedis-client.version>7.5.3</jedis-client.version>
   </properties>
 
@@ -173,6 +174,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- These tests encrypt gigabytes in the spool, and only the optimizing compiler uses the processor's instructions for that. -->
+    <profile>
+      <id>cpu-bound</id>
+      <properties>
+        <test.jvmOptions>-XX:+UseSerialGC -Xmn128m</test.jvmOptions>
+      </properties>
     </profile>
   </profiles>
 </project>

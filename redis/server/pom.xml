@@ -14,6 +14,7 @@
   <description>The router's client listeners, admin API and web UI.</description>
 
   <properties>
+    <servers.forks>3</servers.forks>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -209,6 +210,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- These tests hash passwords, and only the optimizing compiler uses the processor's instructions for that. -->
+    <profile>
+      <id>cpu-bound</id>
+      <properties>
+        <test.jvmOptions>-XX:+UseSerialGC -Xmn128m</test.jvmOptions>
+      </properties>
     </profile>
   </profiles>
 </project>

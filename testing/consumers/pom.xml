@@ -17,7 +17,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <skipTests>true</skipTests>
-    <!-- The tests run Maven at the lowest priority, and it may have to download Spring Boot. -->
+    <!-- The tests run Maven, which may have to download Spring Boot. -->
     <test.timeout>30m</test.timeout>
 
     <!-- docs/reference/choosing-keys.md and docs/guides/library.md name this version too. -->
