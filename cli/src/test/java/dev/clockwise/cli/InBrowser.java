@@ -116,7 +116,7 @@ abstract class InBrowser {
 
     /**
      * Asserts that axe-core finds no accessibility violations, the page does not scroll horizontally, and no two
-     * elements that match the selector overlap. The rows of a table share one template, so axe-core gets only the first 12.
+     * elements that match the selector overlap.
      */
     void assertReadable(String layoutSelector) throws IOException {
         try (InputStream axe = Objects.requireNonNull(InBrowser.class.getResourceAsStream("/axe.min.js"))) {
@@ -126,7 +126,7 @@ abstract class InBrowser {
                 browser.eval("location.href + ' at ' + innerWidth").asString();
         assertThat(
                         browser.eval(
-                                "axe.run({ exclude: ['tbody tr:nth-child(n+13)'] }, { preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
+                                "axe.run({ preload: false }).then(all => all.violations.map(v => v.id + ': ' + v.nodes[0].html + v.nodes[0].failureSummary))"))
                 .as(pageAndWidth)
                 .isEmpty();
         assertNothingOverlaps(layoutSelector);

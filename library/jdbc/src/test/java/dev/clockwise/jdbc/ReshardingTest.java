@@ -68,7 +68,7 @@ class ReshardingTest {
     @OnServers
     @Tag("long")
     void twoMoversAndThreeWritersLoseNothingWhileQueriesSeeEachRowOnce(Product product) throws Exception {
-        Shards shards = databases.start(product, 3, 300);
+        Shards shards = databases.startHashed(product, 3, 300);
         AtomicBoolean isRunning = new AtomicBoolean(true);
         List<Future<Long>> writers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -94,7 +94,7 @@ class ReshardingTest {
         isRunning.set(false);
 
         assertThat(movers.get(0).get().movedSlots() + movers.get(1).get().movedSlots())
-                .isBetween(TestDatabases.SLOTS - 3, TestDatabases.SLOTS + 3);
+                .isBetween(4000, 4200);
         long acknowledged = 0;
         for (Future<Long> writer : writers) {
             acknowledged += writer.get();
@@ -103,7 +103,7 @@ class ReshardingTest {
                         .mapToLong(Long::parseLong)
                         .sum())
                 .isEqualTo(acknowledged);
-        assertThat(shards.status().shards()).map(ShardStatus.Shard::slots).containsExactly(0, 85, 43);
+        assertThat(shards.status().shards()).map(ShardStatus.Shard::slots).containsExactly(0, 2731, 1365);
     }
 
     @Test

@@ -16,22 +16,6 @@ public final class ChildJvm {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");
 
-    /**
-     * Further options for a JVM that encrypts many megabytes. Only the optimizing compiler uses the processor's AES
-     * instructions, so it gets the ciphers, and a node limit of 1 keeps it from all other methods.
-     */
-    public static final List<String> FAST_CIPHERS = List.of(
-            "-XX:TieredStopAtLevel=4",
-            "-XX:-C1ProfileBranches",
-            "-XX:-C1ProfileCalls",
-            "-XX:-C1ProfileVirtualCalls",
-            "-XX:-C1ProfileInlinedCalls",
-            "-XX:-C1ProfileCheckcasts",
-            "-XX:CompileCommand=quiet",
-            "-XX:CompileCommand=MaxNodeLimit,*::*,1",
-            "-XX:CompileCommand=MaxNodeLimit,com.sun.crypto.provider.*::*,80000",
-            "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.02");
-
     private ChildJvm() {}
 
     /** Returns this JVM's executable with options. The given ones come last, and override the defaults. */

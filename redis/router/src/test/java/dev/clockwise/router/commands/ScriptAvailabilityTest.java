@@ -315,8 +315,8 @@ class ScriptAvailabilityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 2", "true, 6", "false, 6"})
-    void generatedScriptsDoNotFillAServer(boolean redis8, int calls) throws Exception {
+    @CsvSource({"true, 12000, 2", "true, 2000, 6", "false, 2000, 6"})
+    void generatedScriptsDoNotFillAServer(boolean redis8, int scripts, int calls) throws Exception {
         RedisServer server = fleet.add(RedisServer.start(
                 redis8 ? OtherServers.redis8() : RedisServer.version(),
                 "--maxmemory",
@@ -326,7 +326,7 @@ class ScriptAvailabilityTest {
         TestClient client = fleet.startRouter(server.port()).openClient();
         client.call("SET kept v");
 
-        for (int i = 0; i < 2000; i++) {
+        for (int i = 0; i < scripts; i++) {
             String script = "return(" + i + ")--" + "x".repeat(1000);
             String[] lines = IntStream.range(0, calls)
                     .mapToObj(call -> (call == 0 ? "EVAL " + script : "EVALSHA " + sha(script)) + " 1 k")

@@ -9,7 +9,6 @@ import dev.clockwise.router.testing.SpoolFiles;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RouterServer;
 import dev.clockwise.server.document.ServerDocument;
-import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.TestClient;
 import dev.clockwise.testkit.Waits;
@@ -77,20 +76,21 @@ final class SmallRouter implements AutoCloseable {
         port = number();
     }
 
-    /** Returns the command for a JVM with a small heap, which has the launcher's collector and generations. */
+    /** Returns the command for a JVM with the launcher's options and a small heap. */
     static List<String> javaCommand(Class<?> main, Path temporaryDirectory, String argument) {
-        List<String> options = new ArrayList<>(ChildJvm.FAST_CIPHERS);
-        options.addAll(List.of(
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-Xms96m",
                 "-Xmn64m",
                 "-XX:SurvivorRatio=38",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-Djava.io.tmpdir=" + temporaryDirectory));
-        List<String> command = ChildJvm.command(main, options.toArray(String[]::new));
-        command.add(argument);
-        return command;
+                "-Djava.io.tmpdir=" + temporaryDirectory,
+                "-cp",
+                Objects.requireNonNull(System.getProperty("java.class.path")),
+                main.getName(),
+                argument);
     }
 
     /** Prints its port. Then it answers each byte of its input with statistics, until the input ends. */

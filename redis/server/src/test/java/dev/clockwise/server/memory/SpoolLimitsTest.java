@@ -161,8 +161,8 @@ class SpoolLimitsTest {
     }
 
     private Process startApplication(String mode) throws IOException {
-        List<String> command = SmallRouter.javaCommand(
-                Application.class, fleet.folder(), fleet.topologyFile().toString());
+        List<String> command = new ArrayList<>(SmallRouter.javaCommand(
+                Application.class, fleet.folder(), fleet.topologyFile().toString()));
         command.add(mode);
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
