@@ -45,9 +45,12 @@ record FileStamp(
         }
     }
 
-    /** Returns whether Clockwise wrote the file atomically and it has not been modified since. */
+    /**
+     * Returns whether Clockwise wrote the file atomically and it has not been modified since. The marker of an empty file
+     * does not count, because a truncation changes the size before the modification time.
+     */
     boolean isMarkedComplete() {
-        return modified != null && modified.to(TimeUnit.NANOSECONDS) % 1_000_000 == COMPLETE_MARKER_NANOS;
+        return size > 0 && modified != null && modified.to(TimeUnit.NANOSECONDS) % 1_000_000 == COMPLETE_MARKER_NANOS;
     }
 
     static FileStamp of(Path file) {

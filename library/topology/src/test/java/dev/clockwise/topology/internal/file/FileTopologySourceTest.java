@@ -116,6 +116,19 @@ class FileTopologySourceTest {
         assertThat(listener.problems()).isEmpty();
     }
 
+    /** While ext4 truncates a file, it shows the new size with the old modification time. */
+    @Test
+    void publishedFileIsNotReadWhileAnEditorTruncatesIt() throws IOException {
+        Files.write(file, new byte[0]);
+        FileStamp.markComplete(file);
+        pollOnce();
+        Files.writeString(file, document(8));
+        pollRepeatedly();
+
+        assertThat(listener.problems()).isEmpty();
+        assertThat(listener.versions()).containsExactly(7L, 8L);
+    }
+
     private StoreSource open(Path path) {
         return StoreSource.builder(new FileStore(path, Duration.ofSeconds(1), scheduler, Duration.ZERO))
                 .scheduler(scheduler)
