@@ -48,11 +48,11 @@ class RefusalTest {
         POSTGRESQL | a | CREATE TABLE old_orders () INHERITS (orders) | uses inheritance
         MARIADB    | a | ALTER TABLE orders ADD SYSTEM VERSIONING | the table orders uses InnoDB SYSTEM VERSIONED
         POSTGRESQL | a | ALTER TABLE orders DROP CONSTRAINT orders_clockwise_slot_fkey | the table orders lacks a foreign key to clockwise_present_slot
-        POSTGRESQL | b | ALTER TABLE orders DROP clockwise_slot, ADD clockwise_slot SMALLINT GENERATED ALWAYS AS (user_id % 4096) STORED REFERENCES clockwise_present_slot | orders.clockwise_slot does not compute MODULO of INTEGER keys
+        POSTGRESQL | b | ALTER TABLE orders DROP clockwise_slot, ADD clockwise_slot SMALLINT GENERATED ALWAYS AS (user_id % 4096) STORED REFERENCES clockwise_present_slot | orders.clockwise_slot does not compute MD5 of INTEGER keys
         """)
     void unsafeSchemaIsRefusedBeforeAResharding(Product product, String id, String change, String message)
             throws Exception {
-        Shards shards = databases.start(product, 2, 1);
+        Shards shards = databases.startHashed(product, 2, 1);
         databases.execute(id, change);
 
         assertRefused(shards.reshard(Map.of("b", 1)), message);

@@ -30,7 +30,7 @@ class ClientKeepaliveTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void idleClientsGetTcpKeepaliveWithinFiveMinutes() throws Exception {
-        Assumptions.assumeTrue(Epoll.isAvailable());
+        Assumptions.assumeTrue(Epoll.isAvailable(), "needs epoll");
         ServedRouter router = ServedRouter.startOnNewNodes(fleet, "");
         Socket client = fleet.add(new Socket(InetAddress.getLoopbackAddress(), router.port()));
         client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));

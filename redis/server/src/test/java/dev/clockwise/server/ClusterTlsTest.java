@@ -27,7 +27,7 @@ class ClusterTlsTest {
 
     /** Starts a cluster of one node, and returns its name. */
     private String startCluster(String announcedIp, String announcedHostname) throws Exception {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         int port = FreePorts.take(1).get(0);
         String certificate = TLS.resolve("server.crt").toString();
         RedisServer node = resources.add(RedisServer.start(

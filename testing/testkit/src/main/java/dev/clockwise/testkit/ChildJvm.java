@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Builds the command line of a JVM that a test starts. Such a JVM lives for seconds, so its options minimize the cost of
- * starting. The root POM gives the tests' own JVM the same ones, and explains them. All results are modifiable lists.
+ * starting. The root POM also gives them to the tests' own JVM, and explains them. All results are modifiable lists.
  */
 public final class ChildJvm {
 

@@ -21,7 +21,7 @@ class ClusterSeedsTest {
 
     @Test
     void moverReadsTheClusterOfMostSeedsAtItsPreferredEndpoints() throws Exception {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         LocalCluster minorityCluster = fleet.startCluster(1, 0);
         LocalCluster majorityCluster = fleet.startCluster(
                 2, 0, "--cluster-announce-hostname", "localhost", "--cluster-preferred-endpoint-type", "hostname");

@@ -41,7 +41,7 @@ class SlotMoveFaultsTest {
     /** Returns a server without atomic migration. */
     private static RedisBinary redis7() throws Exception {
         RedisBinary binary = RedisBinary.selected();
-        assumeTrue(binary.isAtLeast(7, 0) && !binary.isAtLeast(8, 4));
+        assumeTrue(binary.isAtLeast(7, 0) && !binary.isAtLeast(8, 4), "needs a Redis from 7.0 to 8.2");
         return binary;
     }
 

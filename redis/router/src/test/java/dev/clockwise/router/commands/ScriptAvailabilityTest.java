@@ -170,7 +170,7 @@ class ScriptAvailabilityTest {
 
     @Test
     void aReadOnlyScriptRunsOnARingReplica() throws Exception {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         ReplicatedRouter router = fleet.newRouter(fleet.startNodes(2))
                 .options(options -> options.withReadPolicy(ReadPolicy.of(ReadPolicy.From.REPLICA)))
                 .startReplicated(2);

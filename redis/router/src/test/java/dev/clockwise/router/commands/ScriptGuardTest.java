@@ -259,7 +259,7 @@ class ScriptGuardTest {
 
     @Test
     void aFunctionNeedsADeclaredKeyOrAnUnshardedNode() throws IOException {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         TestClient client = router.openClient();
         String library = "#!lua name=lib\nredis.register_function('seven', function() return 7 end)";
         client.ask("FUNCTION", "LOAD", library);

@@ -6,7 +6,6 @@ import dev.clockwise.router.Router;
 import dev.clockwise.router.testing.TestFleet;
 import dev.clockwise.server.RedisListener;
 import dev.clockwise.server.RedisListenerOptions;
-import dev.clockwise.testkit.ChildJvm;
 import dev.clockwise.testkit.IdleClients;
 import dev.clockwise.testkit.ProcessMemory;
 import dev.clockwise.testkit.RedisServer;
@@ -114,7 +113,10 @@ class LimitsTest {
 
     /** Runs a main class in a separate JVM with the test class path. */
     private Process startJvm(Class<?> program, String option, String... arguments) throws IOException {
-        List<String> command = ChildJvm.command(program, option);
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(option, "-cp", Objects.requireNonNull(System.getProperty("java.class.path"))));
+        command.add(program.getName());
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -216,7 +216,7 @@ class ClusterDiscoveryTest {
 
     @Test
     void nodesAreReachedAtThePreferredEndpoint() throws Exception {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         LocalCluster cluster = startCluster(1, 0);
         LocalRedis node = cluster.primaries().get(0);
         // Nothing listens at the announced address, as behind NAT.

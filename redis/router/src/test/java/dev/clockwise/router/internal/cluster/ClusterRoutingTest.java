@@ -437,7 +437,7 @@ class ClusterRoutingTest {
 
     @Test
     void subscribersOfAShardChannelAreClosedWhenItsSlotMovesAndFindItAgain() throws IOException {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         TestClient subscriberBeforeMove = router.openClient();
         TestClient subscriberAfterMove = router.openClient();
         subscriberBeforeMove.call("SSUBSCRIBE " + tag);

@@ -49,7 +49,7 @@ class RefusedConnectionTest {
                             new ConnectException("Connection timed out"),
                             Duration.ofSeconds(3).toNanos()))
                     .isFalse();
-            assumeTrue(Epoll.isAvailable());
+            assumeTrue(Epoll.isAvailable(), "needs epoll");
             assertThat(loops.isRefusal(
                             new ConnectException("connect(..) failed: Operation not permitted: /127.0.0.1:1"), 0))
                     .isFalse();

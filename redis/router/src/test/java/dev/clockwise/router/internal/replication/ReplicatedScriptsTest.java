@@ -239,7 +239,7 @@ class ReplicatedScriptsTest {
 
     @Test
     void aShebangKeepsItsFlags() throws IOException {
-        assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         String script = "#!lua flags=no-writes\n\nreturn redis.call('SET', KEYS[1], 'v')";
         TestClient routedClient = router.openClient();
         TestClient direct = fleet.add(referenceServer.connect());

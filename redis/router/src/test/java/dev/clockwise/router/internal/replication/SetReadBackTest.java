@@ -60,7 +60,7 @@ class SetReadBackTest {
 
     @Test
     void valueIsReadBackIfAnotherRouterReplicatedAfterTheSet() throws Exception {
-        Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0));
+        Assumptions.assumeTrue(RedisServer.version().isAtLeast(7, 0), "needs Redis 7.0");
         ReplicatedRouter router = fleet.startReplicated(2, 2);
         TestClient client = router.openClient();
         // The function stands for another router: its write is not declared, and it advances the sequence number.
