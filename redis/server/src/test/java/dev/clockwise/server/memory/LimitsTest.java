@@ -111,7 +111,7 @@ class LimitsTest {
         }
     }
 
-    /** Runs a main class in a separate JVM with the test class path. */
+    /** Runs a main class in a separate JVM, with the default compilers and collector, whose memory counts toward the limit. */
     private Process startJvm(Class<?> program, String option, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
