@@ -39,6 +39,9 @@ class MonitorLoadTest {
     /** MONITOR prints each of these bytes as four. */
     private static final byte[] BINARY_VALUE = new byte[100_000];
 
+    /** This many binary values print more than the 4 MiB that a burst may start with. */
+    private static final int VALUES_OVER_BUDGET = 12;
+
     private static final long SIGTSTP_BIT = 1L << 19;
 
     @RegisterExtension
@@ -72,9 +75,11 @@ class MonitorLoadTest {
     @Test
     void heavyTrafficIsSampledInBurstsAtALimitedRate() throws Exception {
         RedisServer server = fleet.startServer();
+        TestClient client = fleet.add(server.connect());
         TrafficAnalyzer traffic = TrafficAnalyzer.of(null, operation -> {});
         LiveMonitor.Listener threeBursts = new LiveMonitor.Listener() {
             private int bursts;
+            private int scripts;
 
             @Override
             public void onClients(List<ClientEntry> clients) {
@@ -83,6 +88,11 @@ class MonitorLoadTest {
 
             @Override
             public boolean continues(Duration elapsed) {
+                // On a slow machine, the writer stays within the budget, so a script exceeds it every five seconds.
+                if (elapsed.toSeconds() / 5 > scripts) {
+                    scripts++;
+                    sendScript(client, printValues(VALUES_OVER_BUDGET));
+                }
                 return bursts < 3 && elapsed.compareTo(Waits.TIMEOUT) < 0;
             }
         };
@@ -107,9 +117,8 @@ class MonitorLoadTest {
 
             @Override
             public void onClients(List<ClientEntry> clients) {
-                if (++bursts == 1) { // awaiting the reply would lengthen the burst
-                    assertThatCode(() -> client.send("EVAL", "redis.call('EXISTS', string.rep('\\1', 2000000))", "0"))
-                            .doesNotThrowAnyException();
+                if (++bursts == 1) {
+                    sendScript(client, "redis.call('EXISTS', string.rep('\\1', 2000000))");
                 }
             }
 
@@ -137,12 +146,7 @@ class MonitorLoadTest {
             @Override
             public void onClients(List<ClientEntry> clients) {
                 if (++bursts == 1) { // most of the output is still queued when RESET logs the reader out
-                    assertThatCode(() -> client.send(
-                                    "EVAL",
-                                    "for i = 1, 100 do redis.call('EXISTS', string.rep('\\1', 100000)) end"
-                                            + " redis.call('SUNION', 'a:1', 'a:2')",
-                                    "0"))
-                            .doesNotThrowAnyException();
+                    sendScript(client, printValues(100) + " redis.call('SUNION', 'a:1', 'a:2')");
                 }
             }
 
@@ -174,9 +178,15 @@ class MonitorLoadTest {
         CompletableFuture<CommandRun> run = CompletableFuture.supplyAsync(
                 () -> CommandRun.of("assess", "--seconds", "2", address(server.port())),
                 task -> new Thread(task).start());
+        boolean exceededBudget = false;
         for (int i = 0; !run.isDone(); i++) {
-            set(client, "page:" + i % 9);
+            boolean monitored = info(server).has("cmdstat_monitor");
+            client.call("EXPIRE page:" + i % 9 + " 1000");
             client.call("SUNION x y");
+            if (monitored && !exceededBudget) { // one large value causes a gap however slow this loop is
+                set(client, "page:0", new byte[VALUES_OVER_BUDGET * BINARY_VALUE.length]);
+                exceededBudget = true;
+            }
             Thread.sleep(10);
         }
 
@@ -276,8 +286,22 @@ class MonitorLoadTest {
         }
     }
 
+    /** Returns a script that makes MONITOR print the given number of binary values. */
+    private static String printValues(int count) {
+        return "for i = 1, " + count + " do redis.call('EXISTS', string.rep('\\1', " + BINARY_VALUE.length + ")) end";
+    }
+
+    /** Does not await the reply, which would lengthen the burst. */
+    private static void sendScript(TestClient client, String script) {
+        assertThatCode(() -> client.send("EVAL", script, "0")).doesNotThrowAnyException();
+    }
+
     private static void set(TestClient client, String key) throws IOException {
-        assertThat(client.call("SET".getBytes(UTF_8), key.getBytes(UTF_8), BINARY_VALUE))
+        set(client, key, BINARY_VALUE);
+    }
+
+    private static void set(TestClient client, String key, byte[] value) throws IOException {
+        assertThat(client.call("SET".getBytes(UTF_8), key.getBytes(UTF_8), value))
                 .asString(UTF_8)
                 .startsWith("+OK");
     }

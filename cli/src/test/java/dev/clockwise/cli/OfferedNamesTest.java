@@ -32,6 +32,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -262,8 +263,12 @@ class OfferedNamesTest {
                     + FreePorts.take(1).get(0));
             CompletableFuture<?> rebalanceRun = CompletableFuture.runAsync(
                     () -> collectJsonNames("rebalance --seconds 1 -t " + file + " --admin " + admin.url()));
+            int minCommands = 200; // what a measurement of two nodes needs, in each pipeline
             while (!rebalanceRun.isDone()) {
-                client.call("GET k");
+                client.send("GET k\r\n".repeat(minCommands).getBytes(StandardCharsets.UTF_8));
+                for (int i = 0; i < minCommands; i++) {
+                    client.read();
+                }
             }
             rebalanceRun.join();
             // The response for an unknown path lists all routes.
